@@ -3,6 +3,9 @@
 /** The most shards that a pod keeps, since peers and the operator can make it create them. */
 export const MAX_KNOWN_SHARDS = 4096;
 
+/** The longest `suspectAfter`, in ms. */
+export const MAX_SUSPECT_AFTER_MS = 60_000;
+
 /** Largest share of `suspectAfter` that a lease may last, so that it ends before voters call the owner dead (protocol §4). */
 export const MAX_LEASE_SHARE = 0.8;
 

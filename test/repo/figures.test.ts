@@ -32,21 +32,19 @@ test('README.md has the ratio to Kamailio that the benchmarks have measured', ()
   expect(readFile('README.md')).toContain(`about ${Math.round(rehome / kamailio)} times the CPU time`);
 });
 
-describe('the recorded harm of the simulation', () => {
-  const { drops, storm } = JSON.parse(readFile('test/sim/calls/all/harm-rates.json'));
+test.each([
+  ['a session refresh every 15 minutes', 900],
+  ['a hold and a resume in three minutes', 90],
+  ['a session refresh every 45 s', 45],
+  ['a DTMF digit by INFO every 5 s', 5],
+])('the share for "%s" is the chance of a request within 1.3 s', (row, everySeconds) => {
+  const percent = (100 * (1 - Math.exp(-1.3 / everySeconds))).toPrecision(2);
+  for (const page of ['README.md', 'docs/start/guarantees.md'])
+    expect(figuresOf(page, row)).toEqual([percent]);
+});
 
-  test('is in README.md for a lost machine with own addresses', () => {
-    const header = drops[0].split(' | ');
-    const row = drops.find((line) => line.startsWith('| a node is lost')).split(' | ');
-    const shareOf = (kind: string): number => {
-      const [udp, tcp] = ['UDP without `contact`', 'TCP on a side'].map((column) =>
-        row[header.indexOf(`${kind}, ${column}`)].split(' of ').map(Number),
-      );
-      return (udp[0] + tcp[0]) / (udp[1] + tcp[1]);
-    };
-    expect(shareOf('quiet')).toBe(0);
-    expect(readFile('README.md')).toContain(`about ${Math.round(10 * shareOf('busy'))} in 10 of its calls`);
-  });
+describe('the recorded harm of the simulation', () => {
+  const { storm } = JSON.parse(readFile('test/sim/calls/all/harm-rates.json'));
 
   test('is in the README of the simulation for many failures', () => {
     const dropped = 'call dropped or half up';

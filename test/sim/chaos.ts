@@ -1,5 +1,6 @@
 import type { Conditions } from './network.ts';
 import type { SimNode } from './node.ts';
+import { drawSuspectAfterMs } from './random.ts';
 import { World } from './world.ts';
 
 const FAULTS_MS = 12_000;
@@ -26,6 +27,11 @@ export function runChaos(seed: number, size?: ChaosSize): Outcome {
   return new Chaos(seed, size).run();
 }
 
+/** Like `runChaos`, with a `suspectAfter` from its whole range. */
+export function runChaosWithAnyTimeout(seed: number): Outcome {
+  return new Chaos(seed, undefined, drawSuspectAfterMs(seed)).run();
+}
+
 function hasWitness(seed: number): boolean {
   return seed % 7 === 3 && seed % 5 !== 0;
 }
@@ -43,19 +49,26 @@ class Chaos {
   readonly #mayLoseFile: boolean;
   #hasLostFile = false;
   readonly #hasRecords: boolean;
+  /** Faults and limits last so many times as long as with the default of `suspectAfter`. */
+  readonly #slowness: number;
   #serial = 0;
 
-  constructor(seed: number, size: ChaosSize | undefined) {
+  constructor(seed: number, size: ChaosSize | undefined, suspectAfterMs = 1000) {
     const { hasRecords, pods, shards, sites } = size ?? sizeOf(seed);
     const witnesses = hasWitness(seed) && sites === undefined ? ['W'] : [];
     this.#pods = [...pods, ...witnesses];
     this.#hasRecords = hasRecords;
     this.#mayLoseFile = seed % 3 === 0;
+    this.#slowness = Math.max(1, suspectAfterMs / 1000);
+    const conditions = conditionsOf(seed);
+    // A lease must be longer than a round trip.
+    const delayMs = conditions.delayMs.map((ms) => ms * Math.min(1, suspectAfterMs / 1000));
     this.#world = new World(seed, {
       pods,
       witnesses,
       shards,
-      conditions: conditionsOf(seed),
+      suspectAfterMs,
+      conditions: { ...conditions, delayMs },
       ...(sites && { sites, takeoverAfterMs: seed % 2 === 0 ? 0 : 2000 }),
     });
   }
@@ -64,7 +77,7 @@ class Chaos {
     const world = this.#world;
     world.startAll();
     world.run(this.#between(1500, 4000));
-    const endMs = world.nowMs + FAULTS_MS;
+    const endMs = world.nowMs + FAULTS_MS * this.#slowness;
     while (world.nowMs < endMs) {
       if (this.#hasRecords) this.#changeRecords();
       if (world.random() < 0.04) this.#fault();
@@ -72,9 +85,10 @@ class Chaos {
       world.run(this.#between(5, 60));
     }
     this.#heal();
-    const healedMs = world.runUntil(() => this.#settled(), HEAL_MS);
+    const limitMs = HEAL_MS + 2_000 * (this.#slowness - 1);
+    const healedMs = world.runUntil(() => this.#settled(), limitMs);
     if (healedMs === Infinity)
-      throw new Error(`not settled after ${String(HEAL_MS)} ms: ${this.#world.problems().join('; ')}`);
+      throw new Error(`not settled after ${String(limitMs)} ms: ${this.#world.problems().join('; ')}`);
     return {
       takenOver: world.log.filter(({ effect }) => effect.kind === 'takenOver').length,
       protectedRecords: world.ledger.protected.size,
@@ -208,7 +222,7 @@ class Chaos {
       node.resume();
       if (node.process === 0) node.start();
     }
-    this.#world.run(6000);
+    this.#world.run(6000 * this.#slowness);
     network.healAll();
   }
 
@@ -217,7 +231,7 @@ class Chaos {
   }
 
   #between(low: number, high: number): number {
-    return low + (high - low) * this.#world.random();
+    return (low + (high - low) * this.#world.random()) * this.#slowness;
   }
 }
 

@@ -1,11 +1,14 @@
 import { describe, expect, it } from '@jest/globals';
 import { IS_NIGHTLY } from '../nightly.ts';
-import { runChaos } from './chaos.ts';
+import { runChaos, runChaosWithAnyTimeout } from './chaos.ts';
 
 const SEEDS = IS_NIGHTLY ? 200 : 60;
 const BLOCK = 20;
 
-describe('A cluster with random faults', () => {
+describe.each([
+  ['the default', runChaos],
+  ['any', runChaosWithAnyTimeout],
+])('A cluster with random faults and %s suspectAfter', (_, run) => {
   for (let from = 1; from <= SEEDS; from += BLOCK)
     it(`seeds ${String(from)} to ${String(from + BLOCK - 1)} violate no guarantee`, () => {
       const failures: string[] = [];
@@ -13,7 +16,7 @@ describe('A cluster with random faults', () => {
       let protectedRecords = 0;
       for (let seed = from; seed < from + BLOCK; seed++)
         try {
-          const outcome = runChaos(seed);
+          const outcome = run(seed);
           takenOver += outcome.takenOver;
           protectedRecords += outcome.protectedRecords;
         } catch (error) {

@@ -95,14 +95,14 @@ describe('Trace 14: an ended call stays ended', () => {
 });
 
 describe('Trace 30: the owner of a shard without records falls silent', () => {
-  it.each([1000, 1500, 2000, 2400])(
+  it.each([100, 1000, 2400, 4000, 60_000])(
     'its standby takes over in sync, whenever that happens, with suspectAfter %d ms',
     (suspectAfterMs) => {
       for (let laterMs = 0; laterMs < 1600; laterMs += 100) {
         const world = settled({ suspectAfterMs });
         world.run(35_000 + laterMs);
         world.node('A').crash(true);
-        world.actsWithin(10_000);
+        world.actsWithin(suspectAfterMs + 9000);
         expect(world.effects(world.actor() ?? '', 'takenOver')).toMatchObject([{ inSync: true }]);
       }
     },

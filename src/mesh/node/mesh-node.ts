@@ -231,6 +231,16 @@ export class MeshNode {
     return this.#mesh.mayAct(shard, this.#nowMs);
   }
 
+  /** Whether a majority has renewed the lease of an own shard within the last `withinMs`. */
+  isRenewed(shard: string, withinMs: number): boolean {
+    return this.#mesh.isRenewed(shard, withinMs, this.#nowMs);
+  }
+
+  /** The silence after which a pod counts as dead. */
+  get suspectAfterMs(): number {
+    return this.#parts.config.failover.suspectAfterMs;
+  }
+
   /** Whether this process was paused until less than a second ago. */
   hasJustWoken(): boolean {
     return this.#mesh.hasJustWoken(this.#nowMs);
@@ -279,6 +289,11 @@ export class MeshNode {
   /** The records of this pod, and its copies of others, whose keys start like this. */
   copies(keyPrefix: string): { shard: string; key: string; bytes: Uint8Array }[] {
     return this.#mesh.journal.copies(keyPrefix);
+  }
+
+  /** The bytes of this pod's copies of other pods' records whose keys start like this. */
+  copiesOfOthers(keyPrefix: string): Iterable<Uint8Array> {
+    return this.#mesh.journal.copiesOfOthers(keyPrefix);
   }
 
   /** After `stop`: whether the call file has a record. */

@@ -128,11 +128,12 @@ export class Candidates {
   }
 
   #succession(state: ShardState, why: string, notBeforeMs: number): Candidacy {
-    const { orphanSinceMs, standbys, store } = state;
+    const { leaseAskedAtMs, orphanSinceMs, standbys, store } = state;
     const index = standbys.indexOf(this.#core.pod);
     const sinceMs = orphanSinceMs + this.#core.settings.failoverDelayMs;
     const rank = index + (this.#core.isLeaving ? LEAVING_RANK : 0);
-    if (inSyncAt(this.#core, state, orphanSinceMs))
+    // The copy is judged at the owner's last probe, so that it does not age while the owner's silence is awaited.
+    if (inSyncAt(this.#core, state, Math.min(orphanSinceMs, leaseAskedAtMs)))
       return {
         reason: 'dead',
         rank,

@@ -42,6 +42,15 @@ export class Journal {
     return count;
   }
 
+  /** The bytes of the records of other pods whose keys start like this. */
+  *copiesOfOthers(keyPrefix: string): Generator<Uint8Array> {
+    for (const { store } of this.#core.shards.values())
+      for (const key of store.keys()) {
+        const bytes = key.startsWith(keyPrefix) ? store.bytes(key) : undefined;
+        if (bytes !== undefined) yield bytes;
+      }
+  }
+
   /** The records in all copies whose keys start like this. */
   copies(keyPrefix: string): { shard: string; key: string; bytes: Uint8Array }[] {
     return [...this.#core.shards.values()].flatMap(({ shard, store }) =>

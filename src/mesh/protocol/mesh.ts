@@ -221,6 +221,14 @@ export class Mesh {
     return state !== undefined && this.#parts.ownership.mayAct(state);
   }
 
+  /** Whether the lease of an own shard rests on probes of the last `withinMs`, so that a majority has heard this pod in that time. */
+  isRenewed(shard: string, withinMs: number, nowMs: number): boolean {
+    this.#advance(nowMs);
+    const state = this.#core.shards.get(shard);
+    const untilMs = state?.tenure ? this.#parts.ownership.leaseUntil(state, state.tenure) : -Infinity;
+    return untilMs - this.#core.settings.isolationAfterMs > nowMs - withinMs;
+  }
+
   /** Whether this process was paused until less than a second ago, so that it may not know yet what others have decided meanwhile. */
   hasJustWoken(nowMs: number): boolean {
     this.#advance(nowMs);

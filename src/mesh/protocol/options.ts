@@ -105,6 +105,11 @@ export const TAKEOVER_AFTER_MS = 5000;
 /** Share of a lease between two probes, so that it outlives the loss of several (protocol §2). */
 const PROBE_SHARE = 0.3;
 /**
+ * Probes also show stuck streams, isolation and unowned shards, and their timer shows a pause before a caller retransmits
+ * its INVITE. None of these times grows with the lease.
+ */
+const MAX_PROBE_INTERVAL_MS = 240;
+/**
  * Share of `protectTimeout` that a change may wait for its batch. The rest is left for the round trip (protocol §6). A larger share saves
  * little CPU time, and more answers time out.
  */
@@ -124,7 +129,7 @@ export function compileOptions(given: MeshOptions): MeshSettings {
     followsLists: given.siteLists !== undefined,
     suspectAfterMs,
     isolationAfterMs,
-    probeIntervalMs: isolationAfterMs * PROBE_SHARE,
+    probeIntervalMs: Math.min(isolationAfterMs * PROBE_SHARE, MAX_PROBE_INTERVAL_MS),
     ...compileTuning(given),
   };
   checkSafety(settings);

@@ -8,15 +8,15 @@ import type { ShardParts } from './ownership.ts';
 import { isUnanswered, type Peer, type SentProbe } from './peer.ts';
 import { ProbeRing } from './probe-ring.ts';
 
-/** An unanswered probe is repeated after this share of the interval between probes (protocol §2). */
-const REPEAT_SHARE = 0.2;
+/** An unanswered probe is repeated after this share of a lease, or else with the next round (protocol §2). */
+const REPEAT_SHARE = 0.06;
 /** Without records to protect, pods probe each other at this many times the usual interval (protocol §2). */
 const REST_FACTOR = 2;
 /** Probing does not slow down for this long after an unanswered probe, since a machine may be short of CPU time. */
 const REST_AFTER_MS = 30_000;
-/** In a large cluster, a probe is repeated after this share of the interval at the earliest. */
-const LARGE_REPEAT_SHARE = 0.5;
-/** A large cluster counts as short of CPU time if no majority has answered for this many intervals. A lease lasts 3.3. */
+/** In a large cluster, a probe is repeated after this share of a lease at the earliest. */
+const LARGE_REPEAT_SHARE = 0.15;
+/** A large cluster counts as short of CPU time if no majority has answered for this many intervals. A lease lasts at least 3.3. */
 const LATE_MAJORITY_INTERVALS = 2.75;
 /** With many peers or shards, a pod joins the round of a peer only after this share of its own interval. */
 const HEAVY_JOIN_SHARE = 0.75;
@@ -162,7 +162,11 @@ export class Prober {
       const silentMs = this.#core.awakeMs - peer.heardAtAwakeMs;
       if (!this.#spared.has(peer)) this.#probe(peer, parts, peer.confirmedAtMs >= peer.batchAtMs);
       else peer.repeatAtMs = nowMs + Math.max(1, WATCH_INTERVALS * settings.probeIntervalMs - silentMs);
-      forgetOldProbes(peer, MAX_OUTSTANDING + REMEMBERED_ROUNDS * parts.length);
+      forgetOldProbes(
+        peer,
+        MAX_OUTSTANDING + REMEMBERED_ROUNDS * parts.length,
+        nowMs - settings.isolationAfterMs,
+      );
     }
   }
 
@@ -228,11 +232,11 @@ export class Prober {
    * pods that repeat their probes faster than they are answered would never catch up.
    */
   #repeatAfterMs(peer: Peer): number {
-    const { probeIntervalMs } = this.#core.settings;
+    const { isolationAfterMs, probeIntervalMs } = this.#core.settings;
     const isCalm = !this.#isUnconfirmed(peer) && (this.#core.isLarge ? this.#hasRecords : !this.#isAtRest);
     if (isCalm) return probeIntervalMs;
-    const leastMs = probeIntervalMs * (this.#core.isLarge ? LARGE_REPEAT_SHARE : REPEAT_SHARE);
-    return this.#isHeavy ? Math.min(probeIntervalMs, Math.max(leastMs, 2 * peer.rttMs)) : leastMs;
+    const leastMs = isolationAfterMs * (this.#core.isLarge ? LARGE_REPEAT_SHARE : REPEAT_SHARE);
+    return Math.min(probeIntervalMs, this.#isHeavy ? Math.max(leastMs, 2 * peer.rttMs) : leastMs);
   }
 
   #send(peer: Peer, owned: OwnedShard[]): void {
@@ -302,9 +306,10 @@ function partsOf(owned: readonly OwnedShard[]): OwnedShard[][] {
   return parts;
 }
 
-function forgetOldProbes({ probes }: Peer, keep: number): void {
-  for (const nonce of probes.keys()) {
-    if (probes.size <= keep) return;
+/** Keeps the newest probes, and all since `usefulFromMs`, whose answers would still renew a lease. */
+function forgetOldProbes({ probes }: Peer, keep: number, usefulFromMs: number): void {
+  for (const [nonce, { atMs }] of probes) {
+    if (probes.size <= keep || atMs > usefulFromMs) return;
     probes.delete(nonce);
   }
 }

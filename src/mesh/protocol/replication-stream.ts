@@ -2,7 +2,6 @@
 // batches, takes their acknowledgements, and sends heartbeats. A standby that is new or has fallen behind is brought up
 // to date by a comparison, in `repair.ts`.
 
-import { HEARTBEAT_VALID_MS } from './candidates.ts';
 import type { MeshCore } from './core.ts';
 import type { DesiredStandbys } from './desired-standbys.ts';
 import type { Evidence } from './evidence.ts';
@@ -22,8 +21,8 @@ const BATCH_MS = 5;
 const PAUSE_PER_CHANGE_MS = 2;
 /** Interval of the heartbeats to standbys. */
 export const HEARTBEAT_MS = 500;
-/** The longest interval for a shard without records, so that pods at rest wake up less often. */
-const MAX_EMPTY_HEARTBEAT_MS = 1500;
+/** The interval for a shard without records, so that pods at rest wake up less often. */
+const EMPTY_HEARTBEAT_MS = 1500;
 /** Other pods only have to know the standbys, so they get a heartbeat when these change, and at this interval. */
 const ANNOUNCE_MS = 30_000;
 /** Interval at which copies in sync are compared by digest. */
@@ -41,7 +40,6 @@ export class ReplicationStreams {
   readonly #evidence: Evidence;
   readonly #repairs: Repairs;
   readonly #desired: DesiredStandbys;
-  readonly #emptyHeartbeatMs: number;
   #nextBatchAtMs = -Infinity;
 
   constructor(core: MeshCore, evidence: Evidence, repairs: Repairs, desired: DesiredStandbys) {
@@ -49,9 +47,6 @@ export class ReplicationStreams {
     this.#evidence = evidence;
     this.#repairs = repairs;
     this.#desired = desired;
-    // The last heartbeat must still be valid when the standbys notice that the owner is silent (protocol §6).
-    const spareMs = HEARTBEAT_VALID_MS - core.settings.suspectAfterMs - HEARTBEAT_MS;
-    this.#emptyHeartbeatMs = Math.min(Math.max(HEARTBEAT_MS, spareMs), MAX_EMPTY_HEARTBEAT_MS);
   }
 
   /** The earliest time for the next batch, in ms. */
@@ -214,7 +209,7 @@ export class ReplicationStreams {
       const { tenure } = state;
       // During a handover the copies stay in sync, in case the owner dies.
       if (tenure === undefined || tenure.phase === 'gathering') continue;
-      const intervalMs = state.store.size > 0 ? HEARTBEAT_MS : this.#emptyHeartbeatMs;
+      const intervalMs = state.store.size > 0 ? HEARTBEAT_MS : EMPTY_HEARTBEAT_MS;
       const earlyMs = isRound ? Math.min(intervalMs / 2, HEARTBEAT_MS) : 0;
       if (this.#core.nowMs - tenure.heartbeatAtMs >= intervalMs - earlyMs) {
         tenure.heartbeatAtMs = this.#core.nowMs;

@@ -4,9 +4,10 @@ import type { Roster } from './roster.ts';
 import type { ShardState } from './shard-state.ts';
 
 /**
- * Added to `takeoverAfter`, because the gaps between probes before and after an outage make it seem longer than it was.
+ * The probe intervals that are added to `takeoverAfter`, because the gaps between probes before and after an outage make
+ * it seem longer than it was.
  */
-const PROBE_MARGIN = { intervals: 3, mostMs: 1000 };
+const MARGIN_INTERVALS = 3;
 
 export interface SiteWaitsParts {
   core: MeshCore;
@@ -37,9 +38,7 @@ export class SiteWaits {
   /** How long an owner in another site must have been missed. */
   get remoteWaitMs(): number {
     const { probeIntervalMs, takeoverAfterMs } = this.#core.settings;
-    return Math.ceil(
-      takeoverAfterMs + Math.min(PROBE_MARGIN.intervals * probeIntervalMs, PROBE_MARGIN.mostMs),
-    );
+    return Math.ceil(takeoverAfterMs + MARGIN_INTERVALS * probeIntervalMs);
   }
 
   /**

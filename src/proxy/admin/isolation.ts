@@ -7,10 +7,10 @@ import type { Core } from '../calls/core.ts';
 import { StuckStreams } from '../cluster/stuck-streams.ts';
 
 /**
- * How long a pod must have been cut off before it loses its connections, in ms. Most partitions end sooner. Requests
- * outlast such a wait, whereas some phones take minutes to reconnect.
+ * How much longer than `suspectAfter` a pod must have been cut off before it loses its connections, in ms. Most
+ * partitions end sooner. Requests outlast such a wait, whereas some phones take minutes to reconnect.
  */
-const LASTING_MS = 10_000;
+const LASTING_MS = 9_000;
 
 /** Whether a load balancer that has `readyPods` other pods should close its connections to this unready pod. */
 export function shouldLoseConnections(
@@ -21,7 +21,7 @@ export function shouldLoseConnections(
   if (!(readyPods > 0) || config.replication.factor === 0) return false;
   const report = mesh.report();
   if (new StuckStreams(report, sites).isOwnFault) return mesh.ownedShards().length === 0;
-  return mesh.isCutOff(LASTING_MS) && !(sites.exist && hearsHalfOfSite(report, sites));
+  return mesh.isCutOff(mesh.suspectAfterMs + LASTING_MS) && !(sites.exist && hearsHalfOfSite(report, sites));
 }
 
 /** Whether this pod and the pods that it hears are at least half of its site. */

@@ -81,7 +81,10 @@ export class Readiness {
 
   /** Why the pod is not settled; '' if it is. A settled pod is ready, too. */
   unsettledReason(report: MeshReport): string {
-    return this.#ownVerdict(report).reason || this.#whatIsPending(report) || this.unreadyReason(report);
+    const reason =
+      this.#ownVerdict(report).reason || this.#whatIsPending(report) || this.unreadyReason(report);
+    // Until then, the pod can neither vote nor take a shard, so no other pod should stop.
+    return reason || (report.settled ? '' : 'starting: no vote until failover.suspectAfter has passed');
   }
 
   /** Whether the roster, the streams and the shards of the pod are settled, whatever else it lacks. */

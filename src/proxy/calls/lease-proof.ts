@@ -3,10 +3,10 @@ import type { MeshView } from '../cluster/mesh-view.ts';
 import type { Call } from './call.ts';
 
 /**
- * If the lease still holds this long after a change, it was renewed since, which shows that the pod is not cut off from
- * its standbys by a partition. In ms.
+ * How long after a change a pod looks whether its lease was renewed since, which shows that it is not cut off from its
+ * standbys by a partition. In ms.
  */
-const LEASE_PROOF_MS = 1_000;
+export const LEASE_PROOF_MS = 1_000;
 
 export interface LeaseProofParts {
   readonly config: ProxyConfig;
@@ -27,5 +27,6 @@ export function mayBePartitioned(
   const remote = record.transfer && mesh.remoteCopies(record.shard);
   if (config.replication.factor === 0 || (remote?.inSync ?? mesh.inSyncStandbys(record.shard)) > 0)
     return false;
-  return mesh.alivePods().length > 0 && monotonicMs() - sinceMs < LEASE_PROOF_MS;
+  const ageMs = monotonicMs() - sinceMs;
+  return mesh.alivePods().length > 0 && (ageMs < LEASE_PROOF_MS || !mesh.isRenewed(record.shard, ageMs));
 }

@@ -23,8 +23,8 @@ import type { CallWriter } from './call-writer.ts';
 const ROUND_MS = 1_000;
 /** How long a response waits for a new connection, or over UDP for a repeat of its request, in ms. Its receiver waits for 32 s. */
 const PATIENCE_MS = 12_000;
-/** The response to a request of this age may be lost with a pod that has just been found dead, in ms. */
-const RECENT_MS = 5_000;
+/** The response to a request of this age may be lost with a pod that has just fallen silent, in ms. */
+const RECENT_MS = 4_000;
 /** The limit on the number of remembered requests, and on the number of responses that wait. */
 const MAX_RECENT = 10_000;
 
@@ -71,7 +71,8 @@ export class OwedResponses {
   constructor(parts: OwedResponsesParts) {
     const { monotonicMs, wheel } = parts.runtime;
     this.#parts = parts;
-    this.#recent = new BoundedMap({ count: MAX_RECENT, age: { ms: RECENT_MS, nowMs: monotonicMs } });
+    const ms = RECENT_MS + parts.mesh.suspectAfterMs;
+    this.#recent = new BoundedMap({ count: MAX_RECENT, age: { ms, nowMs: monotonicMs } });
     this.#rounds = new RepeatedTask(wheel, ROUND_MS, () => {
       for (const owed of this.#owed) this.#tryPath(owed);
       return this.#owed.size > 0;

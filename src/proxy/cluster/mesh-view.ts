@@ -13,6 +13,8 @@ export type ViewedMesh = Pick<
   | 'send'
   | 'hasJustWoken'
   | 'mayAct'
+  | 'isRenewed'
+  | 'suspectAfterMs'
   | 'ownerOf'
   | 'silentMembers'
   | 'isCutOff'
@@ -21,6 +23,7 @@ export type ViewedMesh = Pick<
   | 'framesTo'
   | 'isStuckTowards'
   | 'hasEnded'
+  | 'copiesOfOthers'
   | 'setLeaving'
   | 'setResigned'
   | 'setNextOwner'
@@ -140,9 +143,27 @@ export class MeshView {
     return this.#mesh.mayAct(shard);
   }
 
+  /** Whether a majority has renewed the lease of an own shard within the last `withinMs`. A lease that merely holds may be much older. */
+  isRenewed(shard: string, withinMs: number): boolean {
+    return this.#mesh.isRenewed(shard, withinMs);
+  }
+
+  /** The silence after which a pod counts as dead. Whatever has to outlast the loss of a machine adds this time. */
+  get suspectAfterMs(): number {
+    return this.#mesh.suspectAfterMs;
+  }
+
   /** Whether this process was paused until a moment ago, so that it may not know yet who owns its shards by now. */
   hasJustWoken(): boolean {
     return this.#mesh.hasJustWoken();
+  }
+
+  /** Whether a copy of another pod's record with this prefix contains a text. It reads all of them, so it is for rare cases. */
+  hasCopyWith(keyPrefix: string, text: string): boolean {
+    const wanted = Buffer.from(text);
+    for (const { buffer, byteOffset, length } of this.#mesh.copiesOfOthers(keyPrefix))
+      if (Buffer.from(buffer, byteOffset, length).includes(wanted)) return true;
+    return false;
   }
 
   /** The newest owner that this pod knows, alive or not. */

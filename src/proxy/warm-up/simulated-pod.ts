@@ -151,6 +151,8 @@ function meshOfOnePod(ownerOf: () => Owner): ViewedMesh {
   return {
     ownerOf,
     mayAct: () => true,
+    isRenewed: () => true,
+    suspectAfterMs: 0,
     put: () => 1,
     end: () => 1,
     merge: () => false,
@@ -163,6 +165,7 @@ function meshOfOnePod(ownerOf: () => Owner): ViewedMesh {
     isStuckTowards: () => false,
     streamTo: () => 0,
     hasEnded: () => false,
+    copiesOfOthers: () => [],
     setLeaving: () => undefined,
     setResigned: () => undefined,
     renewRoster: () => undefined,

@@ -1,6 +1,7 @@
 import type { RosterStatus } from '../../schema/resources/sip-cluster.ts';
 import type { PodView } from '../views/pod-view.ts';
 import { isLive, majorityOf } from '../views/roster-view.ts';
+import { startLimitMs } from '../views/start-limit.ts';
 import type { World } from '../views/world.ts';
 
 /** A node that runs several pods, and whose loss would cost the majority of the voters, or all pods of a site. */
@@ -33,20 +34,14 @@ function onlyNode(world: World): SharedNode | undefined {
   return isShared && node !== '' ? { node, pods } : undefined;
 }
 
-/**
- * How long the new pod of a relocation may take to become ready. After that, the other nodes are assumed to have no
- * room.
- */
-const REPLACEMENT_TIMEOUT_MS = 60_000;
-
 /** The pod that was created to replace one on a shared node; undefined if there is none. */
 export function replacementPod({ pods, observed, outdated }: World): PodView | undefined {
   const name = observed.cluster.status?.relocation?.pod;
   return pods.find((pod) => pod.name === name && !pod.dead && !outdated.has(pod));
 }
 
-/** Whether the new pod of a relocation is still starting, so that it must not be removed as surplus. */
+/** Whether the new pod of a relocation is still starting, so that it must not be removed as surplus. After that, the other nodes are assumed to have no room. */
 export function isReplacementStarting(world: World): boolean {
   const pod = replacementPod(world);
-  return pod !== undefined && !pod.ready && !world.clock.hasReached(pod.createdAtMs + REPLACEMENT_TIMEOUT_MS);
+  return pod !== undefined && !pod.ready && !world.clock.hasReached(pod.createdAtMs + startLimitMs(world));
 }

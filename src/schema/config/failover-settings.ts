@@ -1,3 +1,4 @@
+import { MAX_SUSPECT_AFTER_MS } from '../../common/mesh-limits.ts';
 import { HOUR_MS, MINUTE_MS } from '../../common/time-units.ts';
 import { duration } from '../base/duration-schema.ts';
 import { TIMES_LEASES } from '../base/restart-reasons.ts';
@@ -30,7 +31,7 @@ export const replicationFields = {
 /** Fields of `failover`. */
 export const failoverFields = {
   suspectAfterMs: {
-    schema: duration(100, MINUTE_MS),
+    schema: duration(100, MAX_SUSPECT_AFTER_MS),
     doc: 'Silence after which a pod counts as dead. A process that dies closes its connections and is detected at once. Below 1s, pauses of a busy node are taken for deaths.',
     default: '1s',
     restart: TIMES_LEASES,

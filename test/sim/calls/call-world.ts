@@ -75,6 +75,7 @@ export class CallWorld {
       shards,
       preferred: new Map(shards.map((shard) => [shard, shard.charAt(0)])),
       isChecked: false,
+      suspectAfterMs: proxyConfig({ failover: settings['failover'] }).failover.suspectAfterMs,
       replicationFactor: (settings['replication'] as { factor?: number } | undefined)?.factor,
       newProgram: (node) => (node.role === 'witness' ? undefined : this.#start(node)),
     });

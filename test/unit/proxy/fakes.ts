@@ -190,6 +190,7 @@ export function meshReport(changes: Partial<MeshReport> = {}): MeshReport {
 /** A mesh without a network. The pod under test sees it through `view`. */
 export class FakeMesh implements ViewedMesh {
   readonly view: MeshView;
+  readonly suspectAfterMs = 1_000;
   /** The owner of each shard. */
   readonly owners: Map<string, string> = new Map();
   /** Messages to other pods. */
@@ -263,6 +264,14 @@ export class FakeMesh implements ViewedMesh {
 
   mayAct(shard: string): boolean {
     return this.hasLease && this.owners.get(shard) === POD;
+  }
+
+  isRenewed(shard: string): boolean {
+    return this.mayAct(shard);
+  }
+
+  copiesOfOthers(): Uint8Array[] {
+    return [];
   }
 
   ownerOf(shard: string): Owner | undefined {

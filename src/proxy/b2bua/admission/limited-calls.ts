@@ -15,8 +15,8 @@ import { routeKey } from '../../routing/routes/route-key.ts';
 const ANNOUNCE_MS = 100;
 /** A pod with limited calls sends unchanged counts again after this many times `ANNOUNCE_MS`. */
 const REPEAT = 10;
-/** How long the counts of a pod are valid after it last sent them, in ms. */
-const TTL_MS = 3_000;
+/** How much longer than `suspectAfter` the counts of a process are valid after it last sent them, in ms. */
+const TTL_MS = 2_000;
 
 export interface LimitedCallsParts {
   readonly accounts: Accounts;
@@ -34,7 +34,10 @@ export interface LimitedCallsParts {
 export class LimitedCalls {
   readonly #parts: LimitedCallsParts;
   readonly #announcements: RepeatedTask;
-  readonly #others = new Map<string, { counts: ReadonlyMap<string, number>; untilMs: number }>();
+  readonly #others = new Map<
+    string,
+    { boot: string; counts: ReadonlyMap<string, number>; untilMs: number }
+  >();
   /** The accounts that have had calls here since the last round, by their keys. Their tables may give them a limit at any time. */
   readonly #accounts = new Map<string, Pick<Leg, 'listener' | 'login'>>();
   #limited: readonly string[] = [];
@@ -50,7 +53,8 @@ export class LimitedCalls {
       if (parts.siteReach.isNear(pod))
         this.#others.set(pod, {
           counts: new Map(counts.map(({ calls, key }) => [key, calls])),
-          untilMs: parts.monotonicMs() + TTL_MS,
+          boot: parts.mesh.bootOf(pod),
+          untilMs: parts.monotonicMs() + parts.mesh.suspectAfterMs + TTL_MS,
         });
     });
   }
@@ -84,9 +88,9 @@ export class LimitedCalls {
   countOf(key: string): number {
     let count = this.#parts.calls.countOf(key);
     const nowMs = this.#parts.monotonicMs();
-    for (const [pod, { counts, untilMs }] of this.#others) {
+    for (const [pod, { boot, counts, untilMs }] of this.#others) {
       // A dead pod's counts are left out, since its calls count at their next owners.
-      if (untilMs <= nowMs) this.#others.delete(pod);
+      if (untilMs <= nowMs || boot !== this.#parts.mesh.bootOf(pod)) this.#others.delete(pod);
       else if (this.#parts.mesh.isAlive(pod)) count += counts.get(key) ?? 0;
     }
     return count;

@@ -5,7 +5,6 @@
 import type { FrameRange } from '../../../mesh/protocol/index.ts';
 import { buildResponse, clientKey, serverKey, type SipMessage } from '../../../sip/index.ts';
 import type { Runtime } from '../../base/runtime.ts';
-import { SilenceTimer } from '../../base/silence-timer.ts';
 import { copyOf } from '../../calls/call-writer.ts';
 import type { RequestClaims } from '../../calls/request-claims.ts';
 import type { ClusterAddresses } from '../../cluster/cluster-addresses.ts';
@@ -231,6 +230,7 @@ export class Forwarder {
    */
   #watch(pod: string, request: SipMessage, message: Handle): void {
     const { forwarded, responder, stalled } = this.#parts;
+    const { lag, wheel } = this.#runtime;
     let limitMs = POD_WAIT_MS;
     const check = (waitedMs: number): void => {
       if (!forwarded.isUnanswered(request, pod)) return;
@@ -245,8 +245,11 @@ export class Forwarder {
         });
       if (request.method === 'INVITE') this.#sendCopy(pod, request, { ...message, isLate: true });
       const intervalMs = Math.min(waitedMs + FIRST_REPEAT_MS, limitMs - waitedMs);
-      new SilenceTimer(this.#runtime, intervalMs, check.bind(undefined, waitedMs + intervalMs));
+      // The caller waits through the stalls of this pod, so they count. But a response may wait in the sockets.
+      wheel.set(intervalMs, () => {
+        lag.afterInput(check.bind(undefined, waitedMs + intervalMs));
+      });
     };
-    this.#runtime.wheel.set(FIRST_REPEAT_MS, check, FIRST_REPEAT_MS);
+    wheel.set(FIRST_REPEAT_MS, check, FIRST_REPEAT_MS);
   }
 }

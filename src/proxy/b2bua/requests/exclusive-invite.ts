@@ -8,6 +8,7 @@ import { SilenceTimer } from '../../base/silence-timer.ts';
 import type { Calls } from '../../calls/call-table.ts';
 import type { Call } from '../../calls/call.ts';
 import type { RequestClaim, RequestClaims } from '../../calls/request-claims.ts';
+import { RINGING_KEY_PREFIX } from '../../calls/ringing-call.ts';
 import type { RingingCopies, RingingCopy } from '../../calls/ringing-copies.ts';
 import type { LeavingPods } from '../../cluster/leaving-pods.ts';
 import type { MeshView } from '../../cluster/mesh-view.ts';
@@ -18,10 +19,14 @@ import { STALL_LIMIT_MS } from '../../../mesh/protocol/index.ts';
 import type { RequestMarks } from './request-marks.ts';
 
 /**
- * How long the outbox waits for an open claim, in ms. By then, a pod that has taken a ringing call over has ended the
- * callee's first dialog.
+ * How much longer than `suspectAfter` the outbox waits for an open claim, in ms. By then, a pod that has taken a ringing
+ * call over has ended the callee's first dialog.
  */
-const UNDECIDED_LIMIT_MS = STALL_LIMIT_MS + 3_000;
+const UNDECIDED_MS = STALL_LIMIT_MS + 2_000;
+/** A callee that still waits for its ACK retransmits its 2xx within this time, even if one retransmission is lost, in ms. */
+const REPEATED_WITHIN_MS = 8_000;
+/** With more open claims, a pod searches only the copies of ringing calls, since searching all copies for each claim would slow it further. */
+const MAX_FULL_SEARCHES = 50;
 
 /** The INVITE and its call. `withdraw` ends that call without a trace, because another pod goes on with it. */
 export interface ExclusiveStart {
@@ -97,7 +102,8 @@ export class ExclusiveInvite {
     const mayBeRepeat = marks.wasLate(request) || (leaving.isAny && flow.transport === 'UDP');
     if (!this.#hasAsked && mayBeRepeat && marks.mayHaveRival(request, flow)) {
       this.#hasAsked = true;
-      this.#claim({ ringsIn: undefined, isNew: true, sinceMs: this.#rivalsSinceMs });
+      const isBegunElsewhere = this.#isBegunElsewhere.bind(this);
+      this.#claim({ ringsIn: undefined, isNew: true, isBegunElsewhere, sinceMs: this.#rivalsSinceMs });
     }
     this.#afterClaim(run);
   }
@@ -162,17 +168,26 @@ export class ExclusiveInvite {
     if (marks.isResumed(server.request) && calls.hasAnsweredTwin(call.record)) this.#lose(undefined);
   }
 
+  /** Whether this pod has a copy of another pod's call with this Call-ID, or has inherited that call. A pod copies a call before it calls anybody. */
+  #isBegunElsewhere(): boolean {
+    const { calls, claims, mesh, ringing } = this.#parts;
+    const { call, server } = this.#start;
+    if (ringing.inherited.has(server.key) || calls.hasAnsweredTwin(call.record)) return true;
+    const keyPrefix = claims.size > MAX_FULL_SEARCHES ? RINGING_KEY_PREFIX : '';
+    return mesh.hasCopyWith(keyPrefix, server.request.callId);
+  }
+
   #afterClaim(run: () => void): void {
     if (this.#isClaiming) this.#start.call.outbox.admit(run);
     else run();
   }
 
-  #claim(claim: Pick<RequestClaim, 'isNew' | 'ringsIn' | 'sinceMs'>): void {
+  #claim(claim: Pick<RequestClaim, 'isBegunElsewhere' | 'isNew' | 'ringsIn' | 'sinceMs'>): void {
     if (this.#isClaiming) return;
     const { flow, key } = this.#start.server;
     const isLocal = (): boolean => !this.#mayRingRemotely();
     const startMs = this.#runtime.monotonicMs();
-    const limit = new SilenceTimer(this.#runtime, UNDECIDED_LIMIT_MS, () => {
+    const limit = new SilenceTimer(this.#runtime, this.#undecidedLimitMs, () => {
       if (this.#isAnswered) this.#awaitsRepeat = true;
       else this.#release();
     });
@@ -195,8 +210,13 @@ export class ExclusiveInvite {
    */
   #isAnswerOutdated(sinceMs: number): boolean {
     const isOverUdp = this.#start.call.record.legs[1].transport === 'UDP';
-    const limitMs = isOverUdp ? 2 * UNDECIDED_LIMIT_MS : SENDER_TIMEOUT_MS;
+    const limitMs = isOverUdp ? this.#undecidedLimitMs + REPEATED_WITHIN_MS : SENDER_TIMEOUT_MS;
     return this.#awaitsRepeat && this.#runtime.monotonicMs() - sinceMs > limitMs;
+  }
+
+  /** The wait ends while the callee still retransmits its 2xx. */
+  get #undecidedLimitMs(): number {
+    return Math.min(this.#parts.mesh.suspectAfterMs + UNDECIDED_MS, SENDER_TIMEOUT_MS - REPEATED_WITHIN_MS);
   }
 
   #hold(): void {

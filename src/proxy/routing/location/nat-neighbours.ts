@@ -5,8 +5,10 @@ import type { Binding } from './binding.ts';
 
 /** How long an answer holds, in ms. */
 const VALID_MS = 5_000;
-/** How long a device waits for the answers of all pods, in ms: the loss of a node has to be noticed, and its shards taken over. */
-const DEVICE_WAIT_MS = 3_000;
+/** How much longer than `suspectAfter` a device waits for the answers of all pods, in ms: the shards of a lost node have to be taken over. */
+const DEVICE_WAIT_MS = 2_000;
+/** The request that waits must leave well before its sender gives up. */
+const MAX_DEVICE_WAIT_MS = 12_000;
 const MAX_ANSWERS = 10_000;
 
 type Use = (isShared: boolean) => void;
@@ -16,8 +18,10 @@ export class NatNeighbours {
   readonly #search: BindingSearch;
   /** Each answer, or the requests that wait for it, in their order. */
   readonly #answers: BoundedMap<string, boolean | Use[]>;
+  readonly #deviceWaitMs: number;
 
-  constructor(search: BindingSearch, nowMs: () => number) {
+  constructor(search: BindingSearch, nowMs: () => number, suspectAfterMs: number) {
+    this.#deviceWaitMs = Math.min(suspectAfterMs + DEVICE_WAIT_MS, MAX_DEVICE_WAIT_MS);
     this.#search = search;
     this.#answers = new BoundedMap({ count: MAX_ANSWERS, age: { ms: VALID_MS, nowMs } });
   }
@@ -36,12 +40,16 @@ export class NatNeighbours {
     } else {
       const waiting = [use];
       this.#answers.set(key, waiting);
-      this.#search.findNeighbour(question, isDevice ? DEVICE_WAIT_MS : OTHERS_WAIT_MS, (found, isUnsure) => {
-        const isShared = isUnsure ? isDevice : found.length > 0;
-        if (isUnsure && isShared) this.#answers.delete(key);
-        else this.#answers.set(key, isShared);
-        for (const each of waiting) each(isShared);
-      });
+      this.#search.findNeighbour(
+        question,
+        isDevice ? this.#deviceWaitMs : OTHERS_WAIT_MS,
+        (found, isUnsure) => {
+          const isShared = isUnsure ? isDevice : found.length > 0;
+          if (isUnsure && isShared) this.#answers.delete(key);
+          else this.#answers.set(key, isShared);
+          for (const each of waiting) each(isShared);
+        },
+      );
     }
   }
 

@@ -41,7 +41,7 @@ export function buildLocation(given: Given): LocationServices {
   const searches = {
     ...bindings,
     bindingSearch,
-    natNeighbours: new NatNeighbours(bindingSearch, given.monotonicMs),
+    natNeighbours: new NatNeighbours(bindingSearch, given.monotonicMs, given.mesh.suspectAfterMs),
   };
   const parts = { ...searches, awaitedPhones, flowProbes: new FlowProbes(searches) };
   const phones: Phones = new Phones({ ...parts, keepAlive: new NatKeepAlive(parts) });

@@ -3,13 +3,14 @@ import { finalTo, idOf, isSameTransaction, type History, type WireEntry } from '
 import { podAt } from '../sip-network.ts';
 import { kindOf, type Harm } from './harms.ts';
 import type { Recording } from './play.ts';
+import { laterMsOf } from './scenario.ts';
 import { serversOf, SITE_OF } from './setup.ts';
 import type { Fault } from './stage.ts';
 
 /** How long a message takes to a pod, and a copy to another site. */
 const TRIP_MS = 200;
 
-/** By then, the Service has left a dead pod, and its calls have new owners. */
+/** By then, the Service has left a dead pod, and its calls have new owners, with default settings. */
 const REACTION_MS = 3_000;
 
 /** A harm, with all that is known of its call and run. */
@@ -60,7 +61,7 @@ function wasOnItsWay(request: WireEntry, { deaths, history, run }: Case): boolea
   return deaths.some(
     (death) =>
       death.atMs <= untilMs &&
-      request.atMs <= death.atMs + REACTION_MS &&
+      request.atMs <= death.atMs + REACTION_MS + laterMsOf(run.scenario) &&
       request.atMs <= death.untilMs + (request.message.isOverTcp ? Infinity : 0) &&
       ([...sent, ...tap].some(isAt(death.pod)) ||
         run.forwards.get(idOf(request))?.has(death.pod) === true ||

@@ -25,6 +25,21 @@ export const REHOMED = 'a call is re-homed within seconds';
 export const MOVED = 'a call stays at its pod';
 export const UNREACHED = 'a call to a peer rings there';
 
+/**
+ * The harms that `suspectAfter` must not make more frequent. The time for a re-home grows with it. So do the requests and
+ * new calls that meet a silent pod, whose harm therefore has no bound.
+ */
+export const WITH_ANY_TIMEOUT: readonly string[] = [
+  REHOMED,
+  'no live call gets a BYE or 481',
+  'a call is up at both ends or at none',
+  'a call works after the healing',
+  'the ends of a call hear each other',
+  'an answered call is not rung again',
+  'wrong, missing or second CDR',
+  'no final response',
+];
+
 /** What people notice when each rule is broken. */
 const KINDS = {
   'call dropped or half up': [

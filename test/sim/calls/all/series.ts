@@ -4,6 +4,7 @@ import { parentPort, Worker, workerData } from 'node:worker_threads';
 import { isLasting } from '../lasting-failures.ts';
 import { DropTable } from './drop-table.ts';
 import { compareFailures, type SeedFailure } from './known-failures.ts';
+import { WITH_ANY_TIMEOUT } from './harms.ts';
 import { drawScenario, hasMiddleboxes, type Faults } from './scenario.ts';
 import { playSeed, type Played } from './seeds.ts';
 import { Tally, type Rates } from './tally.ts';
@@ -13,6 +14,9 @@ const RATES_FILE = new URL('harm-rates.json', import.meta.url);
 
 /** These calls are counted apart. They pass middleboxes, and are held to the rates of other calls that do. */
 const OF_PEERS = ', calls of imperfect peers';
+
+/** These runs are counted apart, since the recorded rates describe default settings. */
+const ANY_TIMEOUT = ', any suspectAfter';
 
 /** The seeds to play, and how. */
 export interface Series {
@@ -48,10 +52,11 @@ export async function playSeries(series: Series, print: (line: string) => void):
     // In one count, the harm of lasting failures and of middleboxes would hide a rise of the others.
     const kind = faults === 'one' && isLasting(only) ? 'lasting' : faults;
     const group = hasMiddleboxes(scenario) ? `${kind} with middleboxes` : kind;
-    add(group, verdict, seed);
-    if (verdict.ofPeers) add(kind + OF_PEERS, verdict.ofPeers, seed);
+    const timeout = scenario.traits.has('anyTimeout') ? ANY_TIMEOUT : '';
+    add(group + timeout, verdict, seed);
+    if (verdict.ofPeers) add(kind + OF_PEERS + timeout, verdict.ofPeers, seed);
     failures.push(...verdict.failures.map((failure) => ({ ...failure, seed })));
-    drops.add(only, verdict.exposures, seed);
+    if (timeout === '') drops.add(only, verdict.exposures, seed);
     if (ladders.length > 0) print(ladders.join('\n'));
     const shown =
       faults === 'storm' || ladders.length > 0
@@ -64,8 +69,9 @@ export async function playSeries(series: Series, print: (line: string) => void):
   const excess = [...tallies].flatMap(([group, tally]) => {
     const recorded = series.areChosen
       ? undefined
-      : recordedRates()[group.replace(OF_PEERS, ' with middleboxes')];
-    return recorded ? tally.excessOver(recorded).map((text) => `${group}: ${text}`) : [];
+      : recordedRates()[group.replace(OF_PEERS, ' with middleboxes').replace(ANY_TIMEOUT, '')];
+    const names = group.endsWith(ANY_TIMEOUT) ? WITH_ANY_TIMEOUT : undefined;
+    return recorded ? tally.excessOver(recorded, names).map((text) => `${group}: ${text}`) : [];
   });
   for (const [group, tally] of tallies) print(`\n${group}: ${tally.lines.join('\n')}`);
   print(['', ...drops.lines, ...countsOf(failures)].join('\n'));
@@ -99,7 +105,7 @@ function countsOf(failures: readonly SeedFailure[]): string[] {
 }
 
 function record(tallies: ReadonlyMap<string, Tally>, drops: DropTable | undefined): void {
-  const own = [...tallies].filter(([group]) => !group.endsWith(OF_PEERS));
+  const own = [...tallies].filter(([group]) => !group.includes(OF_PEERS) && !group.endsWith(ANY_TIMEOUT));
   const rates = Object.fromEntries(own.map(([group, tally]) => [group, tally.rates]));
   const all = { ...recordedRates(), ...rates, ...(drops && { drops: drops.markdown }) };
   writeFileSync(RATES_FILE, `${JSON.stringify(all, undefined, 2)}\n`);

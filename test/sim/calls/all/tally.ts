@@ -76,8 +76,8 @@ export class Tally {
     ];
   }
 
-  /** What is clearly more frequent than in the recorded runs. How often a limit applies depends on the peers, and has no bound. */
-  excessOver(recorded: Rates): string[] {
+  /** What is clearly more frequent than in the recorded runs, by default among all harms. How often a limit applies depends on the peers, and has no bound. */
+  excessOver(recorded: Rates, names?: readonly string[]): string[] {
     const counts = [...this.#seeds]
       .filter(([name]) => !LIMIT_NAMES.includes(name))
       .map(([name, { length }]) => ({
@@ -91,11 +91,13 @@ export class Tally {
         length: Math.floor(this.#bills.shares),
         seen: recorded.bills.shares,
       });
-    return counts.flatMap(({ length, name, seen }) => {
-      // The recorded count is a sample, too.
-      const bound = boundFor(((seen + Math.sqrt(seen) + 0.5) * this.#runs) / recorded.runs);
-      return length > bound ? `${length} runs, but at most ${bound} are allowed: ${name}` : [];
-    });
+    return counts
+      .filter(({ name }) => names?.includes(name) ?? true)
+      .flatMap(({ length, name, seen }) => {
+        // The recorded count is a sample, too.
+        const bound = boundFor(((seen + Math.sqrt(seen) + 0.5) * this.#runs) / recorded.runs);
+        return length > bound ? `${length} runs, but at most ${bound} are allowed: ${name}` : [];
+      });
   }
 
   #line(name: string, prefix = '', withSeeds = false): string {

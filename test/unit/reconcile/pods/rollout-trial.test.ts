@@ -1,5 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
 import { plan } from '../../../../src/reconcile/plan.ts';
+import { isBroken } from '../../../../src/reconcile/pods/rollout-trial.ts';
 import { conditionIn } from '../../../../src/reconcile/status/status.ts';
 import { checkPlan } from '../invariants.ts';
 import { eventCounts, settled } from '../settled.ts';
@@ -13,6 +14,22 @@ const PROBLEM = {
   action: '',
   since: '2027-01-01T00:00:00Z',
 };
+
+test.each([
+  [1_000, true],
+  [60_000, false],
+])(
+  'with suspectAfter %d ms, a pod that is unready 90 s after its start counts as broken: %s',
+  (suspectAfterMs, expected) => {
+    const pod = { ready: false, node: 'n1', startedAtMs: 0, object: { readySinceMs: 0 } };
+    const world = {
+      spec: { failover: { suspectAfterMs } },
+      clock: { hasReached: (atMs) => atMs <= 90_000 },
+      observed: { cluster: {} },
+    };
+    expect(isBroken(pod, world)).toBe(expected);
+  },
+);
 
 describe.each([1, 0])('a rollout with maxSurge %i', (maxSurge) => {
   let cluster;

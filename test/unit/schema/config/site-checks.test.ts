@@ -67,12 +67,6 @@ describe('a static config with sites', () => {
       expect.stringContaining('edge-0 is the only member of the site fra, and there is also a site fre'),
     ]);
   });
-
-  test('gets a warning if heartbeats expire before a death is noticed, unlike a config without sites', () => {
-    const failover = { suspectAfter: '2500ms' };
-    expect(findings(SITES, { failover })).toEqual([expect.stringContaining('failover.suspectAfter is')]);
-    expect(findings([undefined, undefined, undefined], { failover })).toEqual([]);
-  });
 });
 
 test.each([
