@@ -93,8 +93,9 @@ describe('a SipCluster with pods of the last release, whose spec in force is ref
       await until(async () => (await versions()) === `${version},${version}`, WITHIN_MS, 'two ready pods');
       const uids = (await fleet.pods()).map(({ metadata }) => metadata.uid);
       expect([deleted, kept].map(({ metadata }) => uids.includes(metadata.uid))).toEqual([false, true]);
-      calls.push(...(await fleet.hold(2)));
-      expect(await fleet.useAll(calls)).toEqual([]);
+      const held = [...calls];
+      calls = await fleet.hold(4);
+      expect(await fleet.useAll(held)).toEqual([]);
     },
     TIMEOUT_MS,
   );
