@@ -291,9 +291,9 @@ export class MeshNode {
     return this.#mesh.journal.copies(keyPrefix);
   }
 
-  /** The bytes of this pod's copies of other pods' records whose keys start like this. */
-  copiesOfOthers(keyPrefix: string): Iterable<Uint8Array> {
-    return this.#mesh.journal.copiesOfOthers(keyPrefix);
+  /** The bytes of this pod's copies of other pods' records whose keys start like this, outside the shards of `exceptOwner`. */
+  copiesOfOthers(keyPrefix: string, exceptOwner: string): Iterable<Uint8Array> {
+    return this.#mesh.journal.copiesOfOthers(keyPrefix, exceptOwner);
   }
 
   /** After `stop`: whether the call file has a record. */

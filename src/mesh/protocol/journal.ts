@@ -42,10 +42,10 @@ export class Journal {
     return count;
   }
 
-  /** The bytes of the records of other pods whose keys start like this. */
-  *copiesOfOthers(keyPrefix: string): Generator<Uint8Array> {
-    for (const { store } of this.#core.shards.values())
-      for (const key of store.keys()) {
+  /** The bytes of the records of other pods whose keys start like this, outside the shards of `exceptOwner`. */
+  *copiesOfOthers(keyPrefix: string, exceptOwner: string): Generator<Uint8Array> {
+    for (const { owner, store } of this.#core.shards.values())
+      for (const key of owner?.pod === exceptOwner ? [] : store.keys()) {
         const bytes = key.startsWith(keyPrefix) ? store.bytes(key) : undefined;
         if (bytes !== undefined) yield bytes;
       }

@@ -114,11 +114,11 @@ export function buildCalls(given: Given): CallsServices {
 }
 
 function handlePodMessages({ absent, calls, claims, inbox, messenger }: Given & CallsServices): void {
-  inbox.on('claim', (from, { isRinging, key }) => {
-    claims.asked(from, key, isRinging);
+  inbox.on('claim', (from, claim) => {
+    claims.asked(from, claim);
   });
-  inbox.on('claimed', (from, { isTaken, key }) => {
-    claims.answered(from, key, isTaken);
+  inbox.on('claimed', (from, answer) => {
+    claims.answered(from, answer);
   });
   inbox.on('connected', (from, { flow }) => {
     absent.connected({ ...flow, via: from });

@@ -158,10 +158,10 @@ export class MeshView {
     return this.#mesh.hasJustWoken();
   }
 
-  /** Whether a copy of another pod's record with this prefix contains a text. It reads all of them, so it is for rare cases. */
-  hasCopyWith(keyPrefix: string, text: string): boolean {
+  /** Whether a copy with this prefix contains a text, outside the shards of one pod. It reads all of them, so it is for rare cases. */
+  hasCopyWith(text: string, keyPrefix: string, exceptOwner: string): boolean {
     const wanted = Buffer.from(text);
-    for (const { buffer, byteOffset, length } of this.#mesh.copiesOfOthers(keyPrefix))
+    for (const { buffer, byteOffset, length } of this.#mesh.copiesOfOthers(keyPrefix, exceptOwner))
       if (Buffer.from(buffer, byteOffset, length).includes(wanted)) return true;
     return false;
   }

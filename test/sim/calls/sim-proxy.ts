@@ -291,7 +291,7 @@ function viewedMesh(node: SimNode, loop: EventLoop, { onPodMessage }: SimProxyPa
     streamTo: (pod) => node.mesh?.streamTo(pod) ?? 0,
     bootOf: (pod) => node.mesh?.bootOf(pod) ?? '',
     hasEnded: (shard, key) => node.mesh?.hasEnded(shard, key) ?? false,
-    copiesOfOthers: (keyPrefix) => node.mesh?.journal.copiesOfOthers(keyPrefix) ?? [],
+    copiesOfOthers: (...search) => node.mesh?.journal.copiesOfOthers(...search) ?? [],
     setLeaving: (isLeaving) => node.mesh?.setLeaving(isLeaving),
     setResigned: (hasResigned) => node.mesh?.setResigned(hasResigned),
     report: () => node.mesh?.report(node.clockMs) ?? meshReport(),

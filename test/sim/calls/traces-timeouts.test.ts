@@ -27,6 +27,19 @@ async function starve(pod: string, forMs: number): Promise<void> {
   }
 }
 
+/** A pod stalls with an INVITE, whose retransmission rings at B. Then B stalls for 7 s. */
+async function ringAtBWhileLateAt(pod: string, ringMs: number): Promise<void> {
+  run.sip.servicePod = pod;
+  run.proxy(pod).loop.stop(1_000);
+  run.call(pod, { to: SERVICE, ringMs });
+  await run.run(300);
+  run.sip.servicePod = 'B';
+  await run.run(600);
+  expect(ringsMs()).toHaveLength(1);
+  run.proxy('B').loop.stop(7_000);
+  await run.run(25_000);
+}
+
 describe('Trace 183: a new call is late at A, and B is silent', () => {
   it.each([1_000, 4_000, 60_000])(
     'rings after 5 s, however slow A is, with suspectAfter %d ms',
@@ -52,18 +65,22 @@ describe('Trace 183: a new call is late at A, and B is silent', () => {
     'does not ring again if it %s at B, which is back later (case %#)',
     async (_, ringMs, suspectAfterMs) => {
       await start(suspectAfterMs);
-      run.sip.servicePod = 'A';
-      run.proxy('A').loop.stop(1_000);
-      run.call('A', { to: SERVICE, ringMs });
-      await run.run(300);
-      run.sip.servicePod = 'B';
-      await run.run(600);
-      expect(ringsMs()).toHaveLength(1);
-      run.proxy('B').loop.stop(7_000);
-      await run.run(25_000);
+      await ringAtBWhileLateAt('A', ringMs);
       expect(ringsMs()).toHaveLength(1);
     },
   );
+
+  it('does not ring again if only a third pod has the copy of the call at B', async () => {
+    await start(10_000, { replication: { factor: 1 } });
+    const [{ standbys }] = run
+      .proxy('B')
+      .pod.mesh.report()
+      .shards.filter(({ shard }) => shard === 'B1');
+    const late = standbys.includes('A') ? 'C' : 'A';
+    run.proxy('B').pod.placement.nextShard = () => 'B1';
+    await ringAtBWhileLateAt(late, 20_000);
+    expect(ringsMs()).toHaveLength(1);
+  });
 
   it('gets 503 long before its caller gives up, if a slow A has forwarded it to B', async () => {
     await start(60_000);
@@ -101,6 +118,7 @@ describe('Trace 184: suspectAfter is long', () => {
     await run.run(6_000);
     run.call('B');
     await run.run(1_000);
+    expect(run.cdrs.map(({ cause }) => cause)).toEqual(['refused']);
     expect(ringsMs()).toHaveLength(1);
   });
 

@@ -8,7 +8,6 @@ import { SilenceTimer } from '../../base/silence-timer.ts';
 import type { Calls } from '../../calls/call-table.ts';
 import type { Call } from '../../calls/call.ts';
 import type { RequestClaim, RequestClaims } from '../../calls/request-claims.ts';
-import { RINGING_KEY_PREFIX } from '../../calls/ringing-call.ts';
 import type { RingingCopies, RingingCopy } from '../../calls/ringing-copies.ts';
 import type { LeavingPods } from '../../cluster/leaving-pods.ts';
 import type { MeshView } from '../../cluster/mesh-view.ts';
@@ -25,8 +24,6 @@ import type { RequestMarks } from './request-marks.ts';
 const UNDECIDED_MS = STALL_LIMIT_MS + 2_000;
 /** A callee that still waits for its ACK retransmits its 2xx within this time, even if one retransmission is lost, in ms. */
 const REPEATED_WITHIN_MS = 8_000;
-/** With more open claims, a pod searches only the copies of ringing calls, since searching all copies for each claim would slow it further. */
-const MAX_FULL_SEARCHES = 50;
 
 /** The INVITE and its call. `withdraw` ends that call without a trace, because another pod goes on with it. */
 export interface ExclusiveStart {
@@ -102,8 +99,8 @@ export class ExclusiveInvite {
     const mayBeRepeat = marks.wasLate(request) || (leaving.isAny && flow.transport === 'UDP');
     if (!this.#hasAsked && mayBeRepeat && marks.mayHaveRival(request, flow)) {
       this.#hasAsked = true;
-      const isBegunElsewhere = this.#isBegunElsewhere.bind(this);
-      this.#claim({ ringsIn: undefined, isNew: true, isBegunElsewhere, sinceMs: this.#rivalsSinceMs });
+      const newCall = { callId: request.callId, isInherited: this.#isInherited.bind(this) };
+      this.#claim({ ringsIn: undefined, isNew: true, newCall, sinceMs: this.#rivalsSinceMs });
     }
     this.#afterClaim(run);
   }
@@ -168,13 +165,11 @@ export class ExclusiveInvite {
     if (marks.isResumed(server.request) && calls.hasAnsweredTwin(call.record)) this.#lose(undefined);
   }
 
-  /** Whether this pod has a copy of another pod's call with this Call-ID, or has inherited that call. A pod copies a call before it calls anybody. */
-  #isBegunElsewhere(): boolean {
-    const { calls, claims, mesh, ringing } = this.#parts;
+  /** Whether this pod has taken over a call that another pod has begun for the same INVITE. */
+  #isInherited(): boolean {
+    const { calls, ringing } = this.#parts;
     const { call, server } = this.#start;
-    if (ringing.inherited.has(server.key) || calls.hasAnsweredTwin(call.record)) return true;
-    const keyPrefix = claims.size > MAX_FULL_SEARCHES ? RINGING_KEY_PREFIX : '';
-    return mesh.hasCopyWith(keyPrefix, server.request.callId);
+    return ringing.inherited.has(server.key) || calls.hasAnsweredTwin(call.record);
   }
 
   #afterClaim(run: () => void): void {
@@ -182,7 +177,7 @@ export class ExclusiveInvite {
     else run();
   }
 
-  #claim(claim: Pick<RequestClaim, 'isBegunElsewhere' | 'isNew' | 'ringsIn' | 'sinceMs'>): void {
+  #claim(claim: Pick<RequestClaim, 'isNew' | 'newCall' | 'ringsIn' | 'sinceMs'>): void {
     if (this.#isClaiming) return;
     const { flow, key } = this.#start.server;
     const isLocal = (): boolean => !this.#mayRingRemotely();

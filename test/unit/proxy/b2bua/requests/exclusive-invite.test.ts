@@ -80,8 +80,8 @@ describe('an INVITE that a pod reads after a stall', () => {
     expect(pod.pod.calls.size).toBe(0);
   });
 
-  test('reaches the callee after 8 s if a living pod never answers', () => {
-    pod.clock.advance(7_900);
+  test('reaches the callee after 5 s if a living pod never answers', () => {
+    pod.clock.advance(4_900);
     expect(rings()).toBe(0);
     pod.clock.advance(300);
     expect(rings()).toBe(1);
