@@ -4,14 +4,27 @@
 import { leaveEarlyDialogs } from '../../../dialog/early-dialogs.ts';
 import type { EditableLeg, Leg } from '../../../dialog/record.ts';
 import { parseMessage, sdpOf, SipMessage } from '../../../sip/index.ts';
+import type { Call } from '../../calls/call.ts';
 import type { CallWriter } from '../../calls/call-writer.ts';
 import type { InviteAttempt } from '../../calls/invite-attempt.ts';
 import type { CallsServices } from '../../calls/services.ts';
-import type { SearchStart } from './callee-search.ts';
+import type { CallEnd } from '../../cdr/cdr.ts';
+import type { ExclusiveInvite } from './exclusive-invite.ts';
 
 export interface LostGatewayParts {
   readonly newPickUpCheck: CallsServices['newPickUpCheck'];
   readonly writer: CallWriter;
+}
+
+/** The call whose callee is sought, and its caller's side. */
+interface Search {
+  readonly call: Call;
+  readonly exclusive: Pick<ExclusiveInvite, 'beforeFinal' | 'mayBeTakenOver'>;
+  readonly user: {
+    editRequest?(text: string): string;
+    progressed(success: SipMessage): void;
+    giveUp(end: CallEnd): void;
+  };
 }
 
 /**
@@ -20,7 +33,7 @@ export interface LostGatewayParts {
  */
 export function recoverCallee(
   { newPickUpCheck, writer }: LostGatewayParts,
-  { call, exclusive, user }: SearchStart,
+  { call, exclusive, user }: Search,
   attempt: InviteAttempt,
   missed: (isReached: boolean) => void,
 ): void {
