@@ -11,7 +11,9 @@ export const ACCEPTED: readonly { what: string; change: Record<string, unknown> 
     what: 'thousands of networks and prefixes',
     change: {
       ...internal({ sources: NETWORKS }),
-      routes: [{ ...ROUTE, match: { source: NETWORKS }, rewrite: { to: { prefixes: PREFIXES } } }],
+      routes: [
+        { ...ROUTE, match: { source: NETWORKS }, media: 'relays', rewrite: { to: { prefixes: PREFIXES } } },
+      ],
     },
   },
   {
@@ -92,6 +94,7 @@ export const ACCEPTED: readonly { what: string; change: Record<string, unknown> 
   ].map(([routes = 0, targets = 0]) => ({
     what: `${String(routes)} routes and ${String(targets)} targets`,
     change: {
+      listeners: [PUBLIC, INTERNAL],
       routes: Array.from({ length: routes }, (_, at) => ({
         ...ROUTE,
         match: { requestUri: `n${String(at)}` },
@@ -113,7 +116,10 @@ export const ONLY_PARSER: readonly { what: string; change: Record<string, unknow
   },
   {
     what: 'an empty condition',
-    change: { routes: [{ ...ROUTE, match: { source: null } }], listeners: [PUBLIC, INTERNAL] },
+    change: {
+      routes: [{ ...ROUTE, match: { source: null }, media: 'relays' }],
+      listeners: [PUBLIC, INTERNAL],
+    },
     why: 'no rule can see an empty value',
   },
   { what: 'an empty section', change: { calls: { keepAlive: null } }, why: 'no rule can see an empty value' },

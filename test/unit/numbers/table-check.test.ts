@@ -75,3 +75,22 @@ test.each([
     expect(problem === '' ? found : found.slice(0, problem.length)).toBe(problem);
   },
 );
+
+test('a table cannot lead strangers to a trunk, nor a call without a relay to a target with SRTP', async () => {
+  const routing = (settings) => ({
+    listeners: [{ name: 'public', sources: ['any'] }, { name: 'trunk' }],
+    routes: [{ from: 'public', numbers: { file: 'n.csv' }, via: 'trunk', ...settings }],
+    targets: [
+      { name: 'pbx', addresses: [UDP] },
+      { name: 'carrier', addresses: [UDP], credentials: {} },
+      { name: 'agent', addresses: [UDP], endpoints: { media: 'SRTP' } },
+    ],
+  });
+  const table = await tableOf(`${HEADER}1,pbx\n2,carrier\n3,agent`);
+  expect(checkTable('n.csv', table, routing({})).lines).toEqual([
+    expect.stringContaining('n.csv:3: anyone may call at listener public'),
+    expect.stringContaining('n.csv:4: target agent has endpoints.media: SRTP'),
+  ]);
+  const guarded = routing({ match: { source: ['10.0.0.0/8'] }, media: 'relays' });
+  expect(checkTable('n.csv', table, guarded).lines).toEqual([]);
+});

@@ -74,6 +74,8 @@ test.each([
 
 test.each([
   'sslmode=requir',
+  'sslmode=',
+  'sslmode=require&sslrootcert=',
   'sslMode=require',
   'slmode=verify-full',
   'sslmode%3Drequire',

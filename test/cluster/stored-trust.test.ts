@@ -1,0 +1,47 @@
+import { afterAll, beforeAll, expect, test } from '@jest/globals';
+import { sipClusterDefinition } from '../../src/schema/resources/crd.ts';
+import { API_VERSION, parseSipClusterSpec } from '../../src/schema/resources/sip-cluster.ts';
+import { until } from '../../workbench/until.ts';
+import { ChartApi } from './chart-api.ts';
+import { outputOf, untilCrdsEstablished } from './chart-tools.ts';
+
+const TIMEOUT_MS = 120_000;
+const api = new ChartApi();
+beforeAll(() => api.start(), TIMEOUT_MS);
+afterAll(() => api.stop());
+
+/** Gives a manifest without `trusted` to kubectl, and returns what the operator makes of the stored one. */
+async function trustAfter(name, ...command) {
+  const spec = { listeners: [{ name: 'phones', accounts: { secretName: 'accounts' } }] };
+  const manifest = JSON.stringify({ apiVersion: API_VERSION, kind: 'SipCluster', metadata: { name }, spec });
+  const printed = JSON.parse(await outputOf(api.kubectl([...command, '-o=json', '-f', '-'], manifest)));
+  const [stored] = printed.items ?? [printed];
+  return parseSipClusterSpec(stored.spec).value.listeners[0].trusted;
+}
+
+async function install(definition, trusted) {
+  await outputOf(api.kubectl(['apply', '--server-side', '-f', '-'], JSON.stringify(definition)));
+  await untilCrdsEstablished((args) => api.kubectl(args));
+  const isInForce = async () => (await trustAfter('new', 'create', '--dry-run=server')) === trusted;
+  await until(isInForce, TIMEOUT_MS, 'the definition');
+}
+
+test(
+  'a stored listener keeps the default of release 0.8 until its manifest is written again',
+  async () => {
+    await outputOf(api.kubectl(['apply', '--server-side', '-f', 'crds']));
+    const former = structuredClone(sipClusterDefinition);
+    const { spec } = former.spec.versions[0].schema.openAPIV3Schema.properties;
+    spec.properties.listeners.items.properties.trusted.default = true;
+    await install(former, true);
+    await trustAfter('applied', 'apply');
+    await trustAfter('replaced', 'apply', '--server-side');
+
+    await install(sipClusterDefinition, false);
+    expect(await trustAfter('applied', 'get')).toBe(true);
+    expect(await trustAfter('applied', 'apply')).toBe(false);
+    expect(await trustAfter('replaced', 'apply', '--server-side')).toBe(true);
+    expect(await trustAfter('replaced', 'replace')).toBe(false);
+  },
+  TIMEOUT_MS,
+);
