@@ -6,7 +6,7 @@ import type { Description } from '../../src/proxy/media/engines/relay-engine.ts'
 import { at } from '../../workbench/free-network.ts';
 import { MediaRelay } from '../../workbench/static/media-relay.ts';
 import { until } from '../../workbench/until.ts';
-import { relaysThere } from './media-relay.ts';
+import { relaysThere, rtpengineVersion } from './media-relay.ts';
 import { testNetwork } from './network.ts';
 import { RelaySessions } from './relay-sessions.ts';
 
@@ -247,33 +247,39 @@ function suits(kind: EndpointMedia, sdp: string): boolean {
     expect(sdps.join('')).not.toContain('BUNDLE');
   });
 
-  test('goes on sending to an endpoint when a stranger sends to its port at the relay, too', async () => {
-    const sockets = [createSocket('udp4'), createSocket('udp4'), createSocket('udp4')] as const;
-    const [caller, callee, stranger] = sockets;
-    for (const socket of sockets) {
-      socket.bind(0, '127.0.0.1');
-      await once(socket, 'listening');
-    }
-    const [forCallee = '', forCaller = ''] = await describeAll(
-      ['RTP', 'RTP'],
-      [
-        { from: 0, role: 'offer', sdp: sdpOf('RTP').replace('4000', String(caller.address().port)) },
-        { from: 1, role: 'answer', sdp: sdpOf('RTP').replace('4000', String(callee.address().port)) },
-      ],
-    );
-    let heard = 0;
-    caller.on('message', () => heard++);
-    const beganMs = performance.now();
-    const speaking = setInterval(() => {
-      for (let count = 0; count < 10; count++) stranger.send(PACKET, portIn(forCaller), relay.at.address);
-      caller.send(PACKET, portIn(forCaller), relay.at.address);
-      callee.send(PACKET, portIn(forCallee), relay.at.address);
-      if (performance.now() - beganMs < LEARNING_MS) heard = 0;
-    }, 20);
-    const hears = until(() => heard > 10, WITHIN_MS, 'the caller to hear the callee').finally(() => {
-      clearInterval(speaking);
-      for (const socket of sockets) socket.close();
-    });
-    await expect(hears).resolves.toBeUndefined();
-  });
+  // This version forgets the sources that it has seen, which 12.5.1.35 corrects (docs/configure/media.md).
+  const learningTest = rtpengineVersion() === '12.5.1.31' ? test.skip : test;
+
+  learningTest(
+    'goes on sending to an endpoint when a stranger sends to its port at the relay, too',
+    async () => {
+      const sockets = [createSocket('udp4'), createSocket('udp4'), createSocket('udp4')] as const;
+      const [caller, callee, stranger] = sockets;
+      for (const socket of sockets) {
+        socket.bind(0, '127.0.0.1');
+        await once(socket, 'listening');
+      }
+      const [forCallee = '', forCaller = ''] = await describeAll(
+        ['RTP', 'RTP'],
+        [
+          { from: 0, role: 'offer', sdp: sdpOf('RTP').replace('4000', String(caller.address().port)) },
+          { from: 1, role: 'answer', sdp: sdpOf('RTP').replace('4000', String(callee.address().port)) },
+        ],
+      );
+      let heard = 0;
+      caller.on('message', () => heard++);
+      const beganMs = performance.now();
+      const speaking = setInterval(() => {
+        for (let count = 0; count < 10; count++) stranger.send(PACKET, portIn(forCaller), relay.at.address);
+        caller.send(PACKET, portIn(forCaller), relay.at.address);
+        callee.send(PACKET, portIn(forCallee), relay.at.address);
+        if (performance.now() - beganMs < LEARNING_MS) heard = 0;
+      }, 20);
+      const hears = until(() => heard > 10, WITHIN_MS, 'the caller to hear the callee').finally(() => {
+        clearInterval(speaking);
+        for (const socket of sockets) socket.close();
+      });
+      await expect(hears).resolves.toBeUndefined();
+    },
+  );
 });

@@ -1,3 +1,4 @@
+import { spawnSync } from 'node:child_process';
 import type { RelayEngineName } from '../../src/schema/config/proxy-config.ts';
 import { relaySettings, type MediaRelay } from '../../workbench/static/media-relay.ts';
 import { RELAY_PROGRAMS } from '../../workbench/static/relay-programs.ts';
@@ -15,6 +16,12 @@ export function relaysThere(engine: RelayEngineName = 'rtpengine'): boolean {
   if (process.env['CI'] === 'true') throw new Error(problem);
   process.stderr.write(`SKIPPED: ${problem}\n`);
   return false;
+}
+
+/** The version of the rtpengine in PATH, such as 12.5.1.31; '' without one. */
+export function rtpengineVersion(): string {
+  const { output } = spawnSync('rtpengine', ['--version'], { encoding: 'utf8' });
+  return /Version: ([\d.]+)/.exec(output?.join('') ?? '')?.[1] ?? '';
 }
 
 /** The desired state with the media of all calls at these relays. */

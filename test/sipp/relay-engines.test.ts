@@ -7,7 +7,7 @@ import { at } from '../../workbench/free-network.ts';
 import { MediaRelay } from '../../workbench/static/media-relay.ts';
 import { pause, until } from '../../workbench/until.ts';
 import { nightlyDescribe } from '../nightly.ts';
-import { relaysThere } from './media-relay.ts';
+import { relaysThere, rtpengineVersion } from './media-relay.ts';
 import { testNetwork } from './network.ts';
 import { RelaySessions } from './relay-sessions.ts';
 import { SrtpKey } from './srtp-key.ts';
@@ -218,7 +218,9 @@ for (const engine of ['rtpengine', 'RTPProxy'] as const) {
           { from: 0, role: 'offer', sdp: offer, restartsStreams: true },
           { from: 1, role: 'answer', sdp: answer, restartsStreams: true },
         ]);
-        expect(SrtpKey.in(back).accepts(await speak(1), 0)).toBe(true);
+        // Version 12.5 does not restart the stream, and so keeps its count of rollovers (docs/configure/media.md).
+        const rollovers = rtpengineVersion().startsWith('12.5.') ? 2 : 0;
+        expect(SrtpKey.in(back).accepts(await speak(1), rollovers)).toBe(true);
       });
 
     test.each([
