@@ -6,6 +6,7 @@ import { pause } from '../../workbench/until.ts';
 import type { CdrSummary, Violation } from '../sim/calls/judge.ts';
 import { CpuLimit } from './cpu-limit.ts';
 import { testNetwork } from './network.ts';
+import { metricOf } from './pod-metrics.ts';
 import { UdpPeople } from './udp-people.ts';
 
 /** Endpoints give up on a transaction after 32 s, and may then begin another one. */
@@ -13,6 +14,21 @@ const END_WITHIN_MS = 100_000;
 const POLL_MS = 500;
 /** Time in which a second CDR, or a late request, would show. */
 const SETTLE_MS = 6_000;
+
+/** The fields of a CDR that follow its ladder. */
+const SHOWN_FIELDS = [
+  'cdr',
+  'revision',
+  'status',
+  'cause',
+  'rule',
+  'endGuessed',
+  'pods',
+  'start',
+  'answer',
+  'lastAlive',
+  'end',
+];
 
 /** A line of a ladder. */
 interface Rung {
@@ -104,7 +120,13 @@ export class StallingFleet {
     return this.#output().filter((line) => /"took over shard".*"reason":"dead"/.test(line)).length;
   }
 
-  /** A violation, with the messages of its call and the stalls during it. Times are milliseconds since the first message. */
+  /** Whether a pod has refused anything for overload. */
+  async wasOverloaded(): Promise<boolean> {
+    const counts = this.cluster.pods.map((pod) => metricOf(pod, 'rehome_drops_total', 'reason="overload"'));
+    return (await Promise.all(counts)).some((count) => count > 0);
+  }
+
+  /** A violation, with the messages and CDRs of its call and the stalls during it. Times are milliseconds since the first message. */
   describe({ call, entry, rule, text }: Violation): string {
     const entries = this.endpoints.wire.filter(({ message }) => message.call === call);
     const [firstMs, lastMs] = [entries[0]?.atMs ?? 0, entries.at(-1)?.atMs ?? 0];
@@ -118,7 +140,10 @@ export class StallingFleet {
     const ladder = [...messages, ...stalls]
       .sort((one, other) => one.atMs - other.atMs)
       .map((rung) => `${(rung.atMs - firstMs).toFixed(0).padStart(6)} ${rung.text}`);
-    return [`${call} breaks "${rule}": ${String(entry.message)} ${text}`, ...ladder].join('\n');
+    const cdrs = this.cdrs()
+      .filter(({ callId }) => callId === call)
+      .map((cdr) => JSON.stringify(cdr, SHOWN_FIELDS));
+    return [`${call} breaks "${rule}": ${String(entry.message)} ${text}`, ...ladder, ...cdrs].join('\n');
   }
 
   async stop(): Promise<void> {

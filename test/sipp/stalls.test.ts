@@ -1,7 +1,8 @@
 import { afterEach, beforeEach, describe, expect } from '@jest/globals';
 import { pause } from '../../workbench/until.ts';
 import { nightlyTest } from '../nightly.ts';
-import { judge } from '../sim/calls/judge.ts';
+import { historiesOf, violationsIn } from '../sim/calls/judge.ts';
+import { limitBehind } from '../sim/calls/stall-limits.ts';
 import { pick, StallingFleet } from './stalling-fleet.ts';
 
 const TIMEOUT_MS = 300_000;
@@ -27,7 +28,7 @@ describe('pods that are short of CPU and stall while calls begin, talk and end',
   });
 
   nightlyTest(
-    'lose their shards, and harm no call',
+    'lose their shards, and harm no call beyond the limits of the manual',
     async () => {
       const { people, wire } = fleet.endpoints;
       // The clock may have been set since this process began.
@@ -43,7 +44,10 @@ describe('pods that are short of CPU and stall while calls begin, talk and end',
       }
       await fleet.endCalls();
 
-      const violations = judge(wire, fleet.cdrs(), { epochMs });
+      const wasOverloaded = await fleet.wasOverloaded();
+      const violations = historiesOf(wire, fleet.cdrs(), { epochMs }).flatMap((history) =>
+        violationsIn(history).filter((each) => limitBehind(each, history, wasOverloaded) === undefined),
+      );
       const ladders = violations.slice(0, SHOWN_VIOLATIONS).map((each) => fleet.describe(each));
       expect(ladders.join('\n\n')).toBe('');
       expect(people.calls.filter(({ callee, caller }) => caller && callee).length).toBeGreaterThan(30);

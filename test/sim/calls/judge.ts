@@ -47,7 +47,15 @@ export function judge(
   cdrs: readonly CdrSummary[],
   more: Partial<Observations> = {},
 ): Violation[] {
-  return historiesIn({ ...NOTHING_ELSE, tap: wire, ...more, wire, cdrs }).flatMap(violationsIn);
+  return historiesOf(wire, cdrs, more).flatMap(violationsIn);
+}
+
+export function historiesOf(
+  wire: readonly WireEntry[],
+  cdrs: readonly CdrSummary[],
+  more: Partial<Observations> = {},
+): History[] {
+  return historiesIn({ ...NOTHING_ELSE, tap: wire, ...more, wire, cdrs });
 }
 
 export function historiesIn(seen: Observations): History[] {

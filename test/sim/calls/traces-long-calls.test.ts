@@ -25,7 +25,7 @@ async function start({ callee = always({}), pods = 1, settings = {} } = {}) {
   return { run, call, requests, methods };
 }
 
-describe('by default', () => {
+describe('Trace 185: by default', () => {
   test('a call gets no request in its first five minutes, and then one check in every five or six', async () => {
     const { call, methods, requests, run } = await start();
     await run.run(5 * MINUTE_MS - 2_000);

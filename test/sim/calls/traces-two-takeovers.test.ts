@@ -39,7 +39,7 @@ async function excessMs(run: CallWorld, endMs: number): Promise<number> {
   return Date.parse(run.cdrs[0].lastAlive) - endMs;
 }
 
-describe.each(COURSES)('two owners of a call %s', (_how, fail, pods) => {
+describe.each(COURSES)('Trace 186: two owners of a call %s', (_how, fail, pods) => {
   test('a BYE that went to the first one is not billed until the second failure', async () => {
     const { call, run } = await talking(pods);
     fail(run, 'A');
