@@ -248,11 +248,8 @@ function suits(kind: EndpointMedia, sdp: string): boolean {
   });
 
   // This version forgets the sources that it has seen, which 12.5.1.35 corrects (docs/configure/media.md).
-  const learningTest = rtpengineVersion() === '12.5.1.31' ? test.skip : test;
-
-  learningTest(
-    'goes on sending to an endpoint when a stranger sends to its port at the relay, too',
-    async () => {
+  if (rtpengineVersion() !== '12.5.1.31')
+    test('goes on sending to an endpoint when a stranger sends to its port at the relay, too', async () => {
       const sockets = [createSocket('udp4'), createSocket('udp4'), createSocket('udp4')] as const;
       const [caller, callee, stranger] = sockets;
       for (const socket of sockets) {
@@ -280,6 +277,5 @@ function suits(kind: EndpointMedia, sdp: string): boolean {
         for (const socket of sockets) socket.close();
       });
       await expect(hears).resolves.toBeUndefined();
-    },
-  );
+    });
 });

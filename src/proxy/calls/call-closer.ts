@@ -292,7 +292,7 @@ export class CallCloser {
     const endMs = record.hangUp?.atMs ?? this.#runtime.wallMs();
     const heardMs = lastAliveOf(record, endMs, !record.hangUp && FOUND_ENDED.includes(cause));
     const signs = signsAtEnd(call);
-    const isSecond = mayBeSecondAnswer(call, endMs, this.#parts.gaps);
+    const isSecond = !call.isWanted && mayBeSecondAnswer(call, endMs, this.#parts.gaps);
     const lacksAck = signs.lacksAck === true && endMs - record.answeredMs > CERTAIN_MS;
     const aliveMs = Math.min(
       heardMs,

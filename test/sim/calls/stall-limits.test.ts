@@ -26,13 +26,11 @@ test.each([
   [503, RETRY, 100, false, false],
   [503, '', 100, true, false],
   [500, RETRY, 20_100, true, false],
-])(
-  'a %i with %j after %i ms (overload: %s) is excused: %s',
-  (status, headers, atMs, wasOverloaded, expected) => {
-    const wire = [at(0, 'INFO'), at(atMs, 'INFO', { status, headers })];
-    expect(isExcused({ rule: 'a request is answered' }, wire, {}, wasOverloaded)).toBe(expected);
-  },
-);
+])('a %i with %j after %i ms (overload: %s) is excused: %s', (...row) => {
+  const [status, headers, atMs, wasOverloaded, expected] = row;
+  const wire = [at(0, 'INFO'), at(atMs, 'INFO', { status, headers })];
+  expect(isExcused({ rule: 'a request is answered' }, wire, {}, wasOverloaded)).toBe(expected);
+});
 
 test.each([
   ['B', ['overload', ''], true],

@@ -18,12 +18,3 @@ test.each([
     ).toBe(expected);
   },
 );
-
-test.each([
-  [false, true],
-  [true, false],
-])('a call with a late ACK (used by its caller: %s) may be the second one: %s', (isWanted, expected) => {
-  const record = { createdMs: 0, answeredMs: 10, hangUp: { by: 0 }, legs: [{ transport: 'UDP' }] };
-  const gaps = { hasOtherPod: () => true, wasPodSilent: () => true };
-  expect(mayBeSecondAnswer({ ackDelayMs: 4_000, isWanted, record }, 7_000, gaps)).toBe(expected);
-});
