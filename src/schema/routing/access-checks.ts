@@ -47,15 +47,16 @@ export function openTrunkCauses(routing: DraftRouting): (route: DraftRoute) => s
   const known = byName(targets);
   const calledBy = calledTargets(targets);
   const sendersTo = sendersIn(routing);
+  const admitsTargets = (name: string): boolean => !sorting.has(name) && all.get(name)?.sources === undefined;
   return (route) => {
-    const { from, match } = route;
-    if (from === undefined || match?.source !== undefined || match?.account !== undefined) return undefined;
+    const { from, match = {} } = route;
+    if (from === undefined || !all.has(from) || (match.source ?? match.account) !== undefined)
+      return undefined;
     const trunks = [...calledBy(withoutRedirectServer(route))].filter((name) => isTrunk(known.get(name)));
     if (open.has(from) && trunks[0] !== undefined)
       return `anyone may call at listener ${from}, and this route would send their calls to target ${trunks[0]} with your credentials: list the networks that may use the route, or [0.0.0.0/0, '::/0'] if everyone may`;
-    if (!all.has(from) || all.get(from)?.sources !== undefined || sorting.has(from)) return undefined;
     const own = trunks.find((name) => sendersTo(known.get(name) ?? {}).includes(from));
-    if (own === undefined) return undefined;
+    if (own === undefined || !admitsTargets(from)) return undefined;
     return `listener ${from} has no sources, so it admits the addresses of target ${own}, and this route would send their calls back there with your credentials: list the networks that may use the route, or give the listener sources`;
   };
 }

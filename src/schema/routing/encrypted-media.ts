@@ -16,35 +16,50 @@ export function checkEncryptedMedia(routing: DraftRouting, root: DocumentPositio
 
 /** Returns a function that says why the calls of a route may lack the encryption that a side asks for, with the remedy. */
 export function plainMediaCauses(routing: DraftRouting): (route: DraftRoute) => string | undefined {
-  const [listeners, targets] = [byName(routing.listeners), byName(routing.targets)];
-  const calledBy = calledTargets(routing.targets);
-  const sideOf = (kind: 'listener' | 'target', name = ''): { what: string; media: string | undefined } => ({
-    what: `${kind} ${name}`,
-    media: (kind === 'listener' ? listeners : targets).get(name)?.endpoints?.media,
-  });
-  const withAccounts = [...listeners].flatMap(([name, { accounts }]) =>
-    accounts ? sideOf('listener', name) : [],
-  );
+  const targets = byName(routing.targets);
+  const sidesOf = sidesIn(routing);
   return (route) => {
-    const { from, match, media, numbers, to, via } = route;
-    const isFraudList = numbers !== undefined && via === undefined;
-    if ((to ?? numbers) === undefined || isFraudList || match?.methods?.includes('INVITE') === false)
-      return undefined;
-    if (media !== undefined && targets.get(media)?.mediaRelays?.whenUnavailable !== 'Bypass')
-      return undefined;
-    const callees = [...calledBy(withoutRedirectServer(route))].map((name) => sideOf('target', name));
-    const sides = callees.map((side) => (side.media === undefined ? sideOf('listener', via) : side));
-    // An account is called through the listener at which it has registered.
-    if ([...calledBy(route)].some((name) => targets.get(name)?.account !== undefined))
-      sides.push(...withAccounts);
-    // The targets of a table that has not been read are reached by `via`, too.
-    if (numbers && !numbers.decks) sides.push(sideOf('listener', via));
-    const side = [sideOf('listener', from), ...sides].find((each) => (each.media ?? 'RTP') !== 'RTP');
+    const { media } = route;
+    const isRelayed = media !== undefined && targets.get(media)?.mediaRelays?.whenUnavailable !== 'Bypass';
+    if (isRelayed || !placesCalls(route)) return undefined;
+    const side = sidesOf(route).find((each) => each.media !== undefined && each.media !== 'RTP');
     if (side === undefined) return undefined;
     const remedy =
       media === undefined
         ? 'name a target with mediaRelays, or remove endpoints.media if the endpoints encrypt their media themselves'
         : 'give this route relays with whenUnavailable: Reject';
     return `${side.what} has endpoints.media: ${side.media ?? ''}, but without a relay it may be offered plain RTP: ${remedy}`;
+  };
+}
+
+function placesCalls({ match, numbers, to, via }: DraftRoute): boolean {
+  return via !== undefined && (to ?? numbers) !== undefined && match?.methods?.includes('INVITE') !== false;
+}
+
+/** A listener or target, and its `endpoints.media`. */
+interface Side {
+  readonly what: string;
+  readonly media: string | undefined;
+}
+
+/** Returns a function that lists the listeners and targets that choose the media of the legs of a route. */
+function sidesIn(routing: DraftRouting): (route: DraftRoute) => Side[] {
+  const [listeners, targets] = [byName(routing.listeners), byName(routing.targets)];
+  const calledBy = calledTargets(routing.targets);
+  const listener = (name = ''): Side => ({
+    what: `listener ${name}`,
+    media: listeners.get(name)?.endpoints?.media,
+  });
+  const withAccounts = [...listeners].flatMap(([name, { accounts }]) => (accounts ? listener(name) : []));
+  return (route) => {
+    const { from, numbers, via } = route;
+    const callees = [...calledBy(withoutRedirectServer(route))].flatMap((name) => {
+      const { account, endpoints } = targets.get(name) ?? {};
+      if (endpoints?.media !== undefined) return { what: `target ${name}`, media: endpoints.media };
+      // An account is called through the listener at which it has registered.
+      return account === undefined ? listener(via) : withAccounts;
+    });
+    // The document does not show the targets of a table.
+    return [listener(from), ...callees, ...(numbers && !numbers.decks ? [listener(via)] : [])];
   };
 }
