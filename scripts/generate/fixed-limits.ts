@@ -150,7 +150,7 @@ export const FIXED_LIMITS: Readonly<Record<string, readonly FixedLimit[]>> = {
     {
       what: 'characters of a cell with a number',
       constant: ['numbers/number-cell.ts', 'MAX_CELL_LENGTH'],
-      beyond: 'The table is refused, with [one exception](../operate/upgrading.md#tables-of-03).',
+      beyond: 'The table is refused.',
     },
     {
       what: 'problems of a table',

@@ -1,7 +1,7 @@
 // The other ways to write a dialled number. A block holds in all of them, whichever its author has chosen.
 
 import { countryCodeOf, type Dialing } from '../common/phone-number.ts';
-import { domesticPartOf, inFormat, isWholeGlobal } from './dialing.ts';
+import { domesticPartOf, e164Of, inFormat, isWholeGlobal } from './dialing.ts';
 import { isNonGeographic, planOf, planOfCode } from './numbering-plan.ts';
 
 export interface Spelling {
@@ -21,6 +21,15 @@ const WRITTEN_GLOBAL = /^(?:\+|00)(?=[1-9])/;
 const AMERICAN_EXIT = /^011(?=[1-9]\d{8})/;
 /** Digits that are too many for a national number without its trunk prefix. */
 const PLUSLESS = /^[1-9]\d{10,14}$/;
+/** A code such as `*31#` or `*67` before a public number, which carriers then dial with that feature. */
+const FEATURE_CODE = /^(?:[*#]{1,2}\d{2,3}[*#]|\*\d\d)(?=\+?\d{7})/;
+
+/** The number behind a feature code, also in E.164 if `dialing` knows that form; nothing for any other user. */
+export function behindFeatureCode(user: string, dialing: Dialing | undefined): string[] {
+  if (!FEATURE_CODE.test(user)) return [];
+  const number = user.replace(FEATURE_CODE, '');
+  return [number, (dialing && e164Of(number, dialing)) ?? []].flat();
+}
 
 /** The number in E.164 that the known spellings of a user stand for; none for a name, an extension or a national number. */
 export function globalSpellings(users: readonly string[], dialing: Dialing | undefined): Spelling[] {
@@ -57,7 +66,8 @@ export function nationalSpellings({ fixed, user }: Spelling, dialing: Dialing | 
 
 /** All spellings of a number, given those that are known. */
 export function allSpellings(users: readonly string[], dialing: Dialing | undefined): Spelling[] {
-  return globalSpellings(users, dialing).flatMap((global) => {
+  const behind = users.flatMap((user) => behindFeatureCode(user, dialing));
+  const others = globalSpellings([...users, ...behind], dialing).flatMap((global) => {
     const digits = global.user.slice(1);
     // `00*` stands for foreign numbers.
     const isDomestic = dialing !== undefined && domesticPartOf(global.user, dialing) !== undefined;
@@ -68,6 +78,7 @@ export function allSpellings(users: readonly string[], dialing: Dialing | undefi
       ...nationalSpellings(global, dialing),
     ];
   });
+  return [...behind.map((user) => ({ user, fixed: 0 })), ...others];
 }
 
 /** Whether a number in E.164 can begin with these digits. 118 and 900 cannot, so they are national. */

@@ -1,6 +1,6 @@
 // A Refer-To, or the Contact of a redirect, makes its recipient dial. So the blocks of its sender's listener apply to it.
 
-import { MIN_PUBLIC_DIGITS, parsePhoneNumber } from '../../common/phone-number.ts';
+import { isSameNumber, MIN_PUBLIC_DIGITS, parsePhoneNumber } from '../../common/phone-number.ts';
 import type { LegStart } from '../../dialog/call-start.ts';
 import { namesOtherAgents } from '../../dialog/forward-response.ts';
 import { tokenOfUri } from '../../dialog/token.ts';
@@ -89,5 +89,5 @@ function haveOneNumber(...uris: readonly string[]): boolean {
     const uri = parseUri(text);
     return uri && !/phone-context/i.test(text) ? parsePhoneNumber(formOf(uri).user) : undefined;
   });
-  return one !== undefined && one.plain === other?.plain;
+  return one !== undefined && other !== undefined && isSameNumber(one, other);
 }

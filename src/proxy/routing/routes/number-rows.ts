@@ -3,7 +3,12 @@
 import type { Dialing } from '../../../common/phone-number.ts';
 import { globalNumberIn } from '../../../dialog/uri-number.ts';
 import { dialledIn } from '../../../numbers/number-keys.ts';
-import { globalSpellings, mayBeginGlobal, nationalSpellings } from '../../../numbers/spellings.ts';
+import {
+  behindFeatureCode,
+  globalSpellings,
+  mayBeginGlobal,
+  nationalSpellings,
+} from '../../../numbers/spellings.ts';
 import type { NumberReading, NumberRow, NumbersConfig } from '../../../schema/routing/number-settings.ts';
 import type { SipUri } from '../../../sip/index.ts';
 import { calledBy } from './matching/called.ts';
@@ -52,6 +57,12 @@ export function rowFor(
   dialing: Dialing | undefined,
 ): NumberRow | undefined {
   const { global, isLocal, written } = number;
+  const [behind, globalBehind] = behindFeatureCode(written, dialing);
+  const row =
+    behind === undefined
+      ? undefined
+      : rowFor(query, { written: behind, global: globalBehind, isLocal }, dialing);
+  if (row?.reject !== undefined) return row;
   let best = global === undefined ? undefined : matchOf(query, global, {});
   if (!best || best.row.pattern === '*') best = matchOf(query, written, { isLocal });
   for (const other of otherMatches(query, number, dialing)) {

@@ -1,5 +1,7 @@
 import { expect, test } from '@jest/globals';
 import { DocumentPosition } from '../../../../src/schema/base/document-position.ts';
+import { UNDERSTOOD_FIELDS, unknownFields } from '../../../../src/schema/reports/understanding.ts';
+import { facingListeners } from '../../../../src/schema/routing/called-targets.ts';
 import { checkRouting } from '../../../../src/schema/routing/checks.ts';
 
 const to = (match?: object, others: object = {}): object => ({
@@ -107,4 +109,16 @@ test.each([{ assertedIdentity: '+1900*' }, { headers: { 'x-fraud': '*' } }])(
 
 test('an untrusted listener may have a block by a header that it keeps', () => {
   expect(problemsOf([block({ headers: { 'User-Agent': '*scanner*' } })], { trusted: false })).toEqual([]);
+});
+
+test('a fraud list without via is held back from a pod that does not report to understand it', () => {
+  const former = { understands: UNDERSTOOD_FIELDS.filter((name) => !name.includes('without via')) };
+  expect(unknownFields(former, { routes: [TABLE] })).toEqual(['routes[].numbers without via']);
+  expect(unknownFields(former, { routes: [{ ...TABLE, via: 'in' }] })).toEqual([]);
+  expect(unknownFields({ understands: [...UNDERSTOOD_FIELDS] }, { routes: [TABLE] })).toEqual([]);
+});
+
+test('a list of blocked callers leaves its listener facing the carrier', () => {
+  const routes = [{ ...TABLE, from: 'out' }, to(undefined, { via: 'out' })];
+  expect([...facingListeners({ routes, targets: [{ name: 'a' }] }).get('a')]).toEqual(['out']);
 });

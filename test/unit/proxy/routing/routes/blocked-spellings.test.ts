@@ -45,9 +45,9 @@ function passing(config, numbers: string[]): string[] {
   return numbers.filter((number) => atCarrier(called(config, inviteTo(number))) !== undefined);
 }
 
-const PREMIUM = ['+499001234567', '00499001234567', '499001234567'];
-const PREMIUM_AT_HOME = [...PREMIUM, '09001234567', 'tel:0-900-1234567'];
-const ORDINARY_AT_HOME = ['+4940654321', '040654321', '4990', '112'];
+const PREMIUM = ['+499001234567', '00499001234567', '499001234567', '%2331%2300499001234567'];
+const PREMIUM_AT_HOME = [...PREMIUM, '09001234567', 'tel:0-900-1234567', '*31%2309001234567'];
+const ORDINARY_AT_HOME = ['+4940654321', '040654321', '4990', '112', '*31%23040654321'];
 
 describe.each<[string, (prefix: string, plan: Plan) => Promise<object>]>([
   [
@@ -235,6 +235,11 @@ describe('a redirect of a server', () => {
   test('may name the number that the server was called for', async () => {
     const config = await configWith([inbound, block]);
     expect(redirected(config, '+499001234567', inviteTo('+499001234567'))).toEqual([302, '+499001234567']);
+  });
+
+  test('may name that number in another format, whatever the last route of its listener rejects', async () => {
+    const config = await configWith([inbound, { from: 'trunk', reject: { status: 403 } }]);
+    expect(redirected(config, '030123456,+33123456789', inviteTo('+4930123456'))).toEqual([302, '030123456']);
   });
 
   test('is followed only to a number that the server may dial', async () => {
