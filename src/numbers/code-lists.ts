@@ -33,8 +33,7 @@ export function listSignOf(cell: string, use: CellUse): ListSign {
   // A cell that begins with `+` is taken for one prefix: a country code, followed by an area code.
   if (use.isInPrefixColumn && /^\d/.test(cell) && listsCodes(cell, groups, use.hasGroupedDigits))
     return 'list';
-  if (use.hasGroupedDigits && /^\d\d?(?:,\d{3})+$/.test(cell)) return undefined;
-  return mayListCodes(cell, groups) ? 'doubt' : undefined;
+  return mayListCodes(cell, groups, use.hasGroupedDigits) ? 'doubt' : undefined;
 }
 
 /** Whether the groups are codes that differ only in their last digit. */
@@ -64,9 +63,13 @@ function listsCodes(cell: string, groups: readonly string[], hasGroupedDigits: b
   return cell.includes('/') || length > MIN_CODE_DIGITS || (length === MIN_CODE_DIGITS && groups.length > 2);
 }
 
-function mayListCodes(cell: string, groups: readonly string[]): boolean {
+function mayListCodes(cell: string, groups: readonly string[], hasGroupedDigits: boolean): boolean {
+  if (hasGroupedDigits && /^\d\d?(?:,\d{3})+$/.test(cell)) return false;
+  return areAlike(groups) || mayListUnlikeCodes(cell, groups);
+}
+
+function mayListUnlikeCodes(cell: string, groups: readonly string[]): boolean {
   const [first = '', second = ''] = groups;
-  if (areAlike(groups)) return true;
   if (first.length === 1 || !/^[1-9]/.test(cell)) return false;
   const length = sharedLength(groups);
   if (length >= MIN_CODE_DIGITS || (length > 0 && groups.length > 2)) return true;

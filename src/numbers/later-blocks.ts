@@ -17,12 +17,10 @@ export function checkLaterBlocks(
   if (!takesCalls(own) || (numbers.lookUp ?? 'RequestUri') !== 'RequestUri') return;
   const international = isInternational(numbers, table);
   for (const [later, route] of routes.entries()) {
-    if (later <= position || !route.reject || route.from !== own.from) continue;
-    if (!takesCalls(route) || !coversSenders(matchOf(own), matchOf(route))) continue;
+    if (later <= position || !isBlockWithin(own, route)) continue;
     for (const pattern of requestUrisOf(route)) {
-      const beginning = beginningOf(pattern);
-      const row = /^\+?\d+$/.test(beginning) ? table.find(beginning, { international }) : undefined;
-      if (row && takesAll(row, pattern) && requestUrisOf(own).some((each) => coversUri(each, pattern)))
+      const row = rowTaking(table, pattern, international);
+      if (row && requestUrisOf(own).some((each) => coversUri(each, pattern)))
         problems.add(
           row,
           `${row.pattern} takes the calls that routes[${later}] is to block with ${pattern}: move the block above routes[${position}]`,
@@ -31,11 +29,29 @@ export function checkLaterBlocks(
   }
 }
 
+/** Whether a route blocks only calls of senders that `own` is for. */
+function isBlockWithin(own: DraftRoute, route: DraftRoute): boolean {
+  return (
+    route.reject !== undefined &&
+    route.from === own.from &&
+    takesCalls(route) &&
+    coversSenders(matchOf(own), matchOf(route))
+  );
+}
+
 function takesCalls(route: DraftRoute): boolean {
   return (matchOf(route).methods ?? DEFAULT_METHODS).includes('INVITE');
 }
 
-/** Whether the row for the beginning of a pattern sends all numbers of the pattern to a target. */
-function takesAll({ pattern: ofRow, reject }: NumberRow, pattern: string): boolean {
-  return reject === undefined && (ofRow.endsWith('*') || !pattern.includes('*'));
+/** The row that sends all numbers of a pattern to a target, if there is one. */
+function rowTaking(
+  table: NumberTable,
+  pattern: string,
+  international: boolean | undefined,
+): NumberRow | undefined {
+  const beginning = beginningOf(pattern);
+  const row = /^\+?\d+$/.test(beginning) ? table.find(beginning, { international }) : undefined;
+  return row && row.reject === undefined && (row.pattern.endsWith('*') || !pattern.includes('*'))
+    ? row
+    : undefined;
 }

@@ -13,8 +13,7 @@ const DATED =
 /** Further names that stand for dates or states, but only beside prefixes or rates. */
 const DATED_IN_DECK =
   /^(?:start|begin|end|stop|from|to|eff|exp|action|change.*|(?:rate|code|prefix|route)state)$/;
-/** Columns that say when a row was written, and not when it applies. */
-export const HISTORY: RegExp = /update|modif|creat|edited|issued|published|ported|purchase/;
+const HISTORY = /update|modif|creat|edited|issued|published|ported|purchase/;
 const DATE =
   /^(?:\d{4}([./-])\d\d?\1\d\d?|\d\d?([./ -])(?:\d\d?|[a-z]{3,9})\2(?:\d\d){1,2}|[a-z]{3,9} \d\d?, \d{4})(?:[ T].*)?$/i;
 const CLOSED = /^(?:inactive|disabled|barred|blocked|closed|deleted|expired|removed|suspended|gesperrt)$/i;
@@ -29,6 +28,11 @@ const IGNORE = 'or list it in columns.ignore';
 
 /** What a cell says that its row would lose, in words that follow the name of its column; undefined for nothing. */
 type Test = (cell: string, number: string) => string | undefined;
+
+/** Whether a column says when its rows were written. */
+export function isHistory(name: string): boolean {
+  return HISTORY.test(name);
+}
 
 /** Finds the unread columns of a file that change the meaning of its rows. */
 export class TellingColumns {
@@ -64,7 +68,7 @@ function testOf(name: string, at: number, header: Header, hasRates: boolean): Te
   if (header.rival === at)
     return (cell) =>
       CODE.test(cell) ? 'has prefixes, too: name the right column in columns.prefix' : undefined;
-  if (HISTORY.test(name)) return () => undefined;
+  if (isHistory(name)) return () => undefined;
   const dated = `has dates or states, but is not read: name it in columns as firstDay, lastDay or state, ${IGNORE}`;
   if (DATED.test(name) || (isDeck && DATED_IN_DECK.test(name))) return () => dated;
   if (!hasRates && header.meant.includes(at))

@@ -1,7 +1,11 @@
 // Whether one condition of a route holds for every request that another holds for. In doubt, the answer is no.
 
 import { networkBits } from '../../common/network-bits.ts';
-import { parseRequestUriPattern, withoutSeparators } from '../../common/request-uri-pattern.ts';
+import {
+  parseRequestUriPattern,
+  withoutSeparators,
+  type RequestUriPattern,
+} from '../../common/request-uri-pattern.ts';
 import { patternsIn, type RouteMatch } from './match-settings.ts';
 
 /** Of a longer list, only this many entries are compared by their wildcards. The others count if they are equal. */
@@ -46,13 +50,16 @@ export function coversUri(outerText: string, innerText: string): boolean {
   if (outerText === '*') return true;
   // Only `*` and patterns that begin with urn: match a URN.
   if (outer.scheme !== inner.scheme && (outer.scheme !== '' || inner.scheme === 'urn')) return false;
-  const isForAnyone = outer.user === '' && outer.host !== undefined;
   return (
     coversText(outer.host ?? '*', inner.host ?? '*') &&
     coversText(outer.port ?? '*', inner.port ?? '*') &&
-    (isForAnyone ||
-      (inner.user !== '' && coversText(withoutSeparators(outer.user), withoutSeparators(inner.user))))
+    coversUser(outer, inner)
   );
+}
+
+function coversUser(outer: RequestUriPattern, { user }: RequestUriPattern): boolean {
+  if (outer.user === '') return outer.host !== undefined;
+  return user !== '' && coversText(withoutSeparators(outer.user), withoutSeparators(user));
 }
 
 function coversText(outerText: string, innerText: string): boolean {

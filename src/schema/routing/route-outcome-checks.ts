@@ -39,11 +39,15 @@ function checkOutcome(route: Draft<RouteConfig>, at: DocumentPosition): void {
   const isAnswered = outcome !== undefined && ANSWERS.includes(outcome);
   for (const other of isAnswered ? [...others, ...FOR_TARGETS.filter(has)] : others)
     at.key(other).conflict(`cannot be combined with ${outcome}: remove one of them`);
-  // Whether a table only rejects is known when it has been read.
-  const mayOnlyReject = has('numbers') && route.numbers?.decks === undefined && !FOR_TARGETS.some(has);
-  if (!ANSWERS.some(has) && !has('via') && !mayOnlyReject)
+  if (!has('via') && needsVia(route, has))
     at.key('via').missing('Name of the listener that sends the request.');
   checkRejection(route.reject, at.key('reject'));
+}
+
+/** A table may turn out to only reject, which is checked when it has been read. */
+function needsVia({ numbers }: Draft<RouteConfig>, has: (setting: Setting) => boolean): boolean {
+  const mayOnlyReject = has('numbers') && numbers?.decks === undefined && !FOR_TARGETS.some(has);
+  return !ANSWERS.some(has) && !mayOnlyReject;
 }
 
 /** Reports a status that the pod cannot answer with. */

@@ -35,8 +35,6 @@ import { PHONE_WAIT_MS } from '../../routing/location/flow-probes.ts';
 import type { Credentials, SentRequest } from '../../routing/targets/credentials.ts';
 import { LogIn } from '../../routing/targets/log-in.ts';
 import type { NextHops } from '../../routing/next-hop/next-hop.ts';
-import { withoutBlockedContacts } from '../../routing/passed-addresses.ts';
-import type { RouteTable } from '../../routing/routes/routes.ts';
 import type { ClientUser, ServerHandle } from '../../transactions/handles.ts';
 import { acceptsInvite } from '../../transactions/responses.ts';
 import type { Transactions } from '../../transactions/transactions.ts';
@@ -45,6 +43,7 @@ import type { KnownTargets } from '../../transport/known-targets.ts';
 import type { Listeners } from '../../transport/listeners.ts';
 import { entersDialog } from './enter-dialog.ts';
 import type { RequestMarks } from './request-marks.ts';
+import type { ReferTaker } from './request-takers.ts';
 import type { Responder } from './responder.ts';
 import { judgeUnknown, mayFollowAnswer, type UnknownDialogParts } from './unknown-dialog.ts';
 
@@ -102,6 +101,8 @@ export interface ExchangeStart {
   readonly request: SipMessage;
   /** The Refer-To for the other endpoint, if it differs. */
   readonly referTo: string | undefined;
+  /** Removes the blocked Contacts from a redirect. */
+  readonly referrals: Pick<ReferTaker, 'screened'>;
   /** Another way to deliver the content, which is tried if the other endpoint refuses the request. */
   readonly deliverOtherwise: OtherDelivery | undefined;
   /** This pod's address as the sender sees it. */
@@ -126,7 +127,6 @@ export interface InDialogExchangeParts extends UnknownDialogParts {
   readonly marks: RequestMarks;
   readonly media: MediaSessions;
   readonly nextHops: NextHops;
-  readonly routes: RouteTable;
   readonly owedAnswers: OwedAnswers;
   readonly siteReach: SiteReach;
   readonly requests: OwnRequests;
@@ -418,9 +418,7 @@ export class InDialogExchange implements WaitingRequest {
     // The early dialog is selected again, since another phone may have rung since the request was sent.
     entersDialog(this.#parts.writer, call, from, server.request);
     this.#parts.media.translate(call, otherLeg(from), response, (translated) => {
-      const { legs } = call.record;
-      const redirection = { request: server.request, sender: legs[otherLeg(from)], recipient: legs[from] };
-      this.#deliver(withoutBlockedContacts(this.#parts, asRelayed(translated), redirection));
+      this.#deliver(this.#start.referrals.screened(this.#start, asRelayed(translated)));
     });
     if (call.phase.name === 'ended') this.#acceptLate(response);
     if (response.method === 'BYE') this.#parts.closer.cancelEnd(call);

@@ -156,6 +156,7 @@ export class InDialogRequests {
           postpone,
           back,
           referTo,
+          referrals,
           deliverOtherwise,
           request: translated,
         }).start();

@@ -33,6 +33,8 @@ export interface ReferTaker {
   take(received: ReceivedRequest, passOn: (from: LegIndex) => void): boolean;
   /** The Refer-To that the other endpoint gets, if that has to be written for its target. */
   referToFor(call: Call, from: LegIndex, refer: SipMessage): string | undefined;
+  /** The response to a request of leg `from`, without the Contacts that the other endpoint may not dial. */
+  screened(asked: { call: Call; from: LegIndex; server: ServerHandle }, response: SipMessage): SipMessage;
   /** The refusal of a REFER outside dialogs, if it must not go to this address. */
   refusalOf(server: ServerHandle, recipient: LegStart | undefined): Answer | undefined;
 }

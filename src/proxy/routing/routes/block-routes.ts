@@ -30,14 +30,24 @@ export class BlockRoutes {
    */
   add(route: RouteConfig, position: number): boolean {
     const { from, numbers, redirect, reject } = route;
-    const namesNumbers = patternsOf(route).length > 0 || numbers !== undefined;
-    if (reject ? namesNumbers : hasBlockingRows(route)) this.#withNumbers.add(from);
-    else if (reject && this.#closes(route, reject.status)) this.closing.add(position);
-    if (this.#withNumbers.has(from) || this.closing.has(position) || namesCalled(route) || lacksTable(route))
-      this.listeners.add(from);
-    if (!reject && asksForHeaders(route)) this.#byHeaders.add(from);
+    if (reject) this.#addRejection(route, reject.status, position);
+    else this.#addOther(route);
     if (reject ?? redirect) return false;
+    const namesNumbers = patternsOf(route).length > 0 || numbers !== undefined;
     return this.#withNumbers.has(from) || (namesNumbers && (this.#isByTarget || changesBeginning(route)));
+  }
+
+  #addRejection(route: RouteConfig, status: number, position: number): void {
+    if (namesCalled(route)) this.#withNumbers.add(route.from);
+    else if (this.#closes(route, status)) this.closing.add(position);
+    else return;
+    this.listeners.add(route.from);
+  }
+
+  #addOther(route: RouteConfig): void {
+    if (hasBlockingRows(route)) this.#withNumbers.add(route.from);
+    if (hasBlockingRows(route) || lacksTable(route)) this.listeners.add(route.from);
+    if (asksForHeaders(route)) this.#byHeaders.add(route.from);
   }
 
   #closes(route: RouteConfig, status: number): boolean {

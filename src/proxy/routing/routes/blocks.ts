@@ -5,6 +5,7 @@ import { MIN_PUBLIC_DIGITS, type Dialing } from '../../../common/phone-number.ts
 import type { RouteConfig } from '../../../schema/config/proxy-config.ts';
 import { patternsOf } from '../../base/config-warnings/blocked-rewrites.ts';
 import { lacksTable, type NumberRow } from '../../../schema/routing/number-settings.ts';
+import type { SipUri } from '../../../sip/index.ts';
 import { isByCalled, namesCalled, type BlockRoutes } from './block-routes.ts';
 import { calledBy, forBlock, type Called } from './matching/called.ts';
 import { uriIn } from './matching/request-numbers.ts';
@@ -100,25 +101,36 @@ export class Blocks {
   refusalOfPassed(request: RoutedRequest, receiver: Receiver): RouteAnswer | undefined {
     const uri = request.message.target;
     if (!uri) return undefined;
-    const form = formOf(uri);
-    const isPublic = form.user.replace(/\D/g, '').length >= MIN_PUBLIC_DIGITS && /^[+*#\d]/.test(form.user);
+    let end = Infinity;
     for (const position of this.#matcher.positionsFor(request, request.listener)) {
       const route = this.#routeAt(position);
-      if (!route || request.oversized !== '') break;
-      const { config } = route;
-      if (config.reject) {
-        if (namesCalled(config) || (isPublic && this.#routes.closing.has(position)))
-          return rejection(config.reject, chosenBy(route, ''));
-      } else if (isByCalled(config.numbers)) {
-        if (lacksTable(config)) return noTable(chosenBy(route, ''));
-        const row = config.numbers && rowForUri(config.numbers, uri, request.dialing);
-        if (row?.reject) return rejection({ status: row.reject }, chosenBy(route, noteOnRow(row)));
-        if (row ?? !config.numbers) return this.refusalOf([form], { position, request }, receiver);
-      }
+      const found = route && this.#verdictOnPassed(route, uri, request);
+      if (typeof found === 'object') return found;
+      if (found === undefined) continue;
+      end = position;
+      break;
     }
-    return request.oversized === ''
-      ? this.refusalOf([form], { position: Infinity, request }, receiver)
-      : tooLong(request.oversized);
+    if (request.oversized !== '') return tooLong(request.oversized);
+    return this.refusalOf([formOf(uri)], { position: end, request }, receiver);
+  }
+
+  /** What a matching route says to a passed number as it is written; undefined if it leaves it to later routes. */
+  #verdictOnPassed(
+    route: Listed,
+    uri: SipUri,
+    { dialing }: RoutedRequest,
+  ): RouteAnswer | 'routed' | undefined {
+    const { config, position } = route;
+    const { numbers, reject } = config;
+    if (reject) {
+      const applies = namesCalled(config) || (this.#routes.closing.has(position) && isPublic(uri));
+      return applies ? rejection(reject, chosenBy(route, '')) : undefined;
+    }
+    if (!numbers) return 'routed';
+    if (!isByCalled(numbers)) return undefined;
+    if (lacksTable(config)) return noTable(chosenBy(route, ''));
+    const row = rowForUri(numbers, uri, dialing);
+    return row?.reject ? rejection({ status: row.reject }, chosenBy(route, noteOnRow(row))) : row && 'routed';
   }
 
   /** What the routes say to a request for this reading. */
@@ -154,6 +166,11 @@ export class Blocks {
       return matches(users) && !given.some((each) => matches([each]));
     });
   }
+}
+
+function isPublic(uri: SipUri): boolean {
+  const { user } = formOf(uri);
+  return /^[+*#\d]/.test(user) && user.replace(/\D/g, '').length >= MIN_PUBLIC_DIGITS;
 }
 
 function noteOn({ users }: Reading, { name }: Receiver): string {

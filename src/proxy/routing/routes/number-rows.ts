@@ -7,6 +7,7 @@ import {
   behindFeatureCode,
   globalSpellings,
   mayBeginGlobal,
+  type Spelling,
   nationalSpellings,
 } from '../../../numbers/spellings.ts';
 import type { NumberReading, NumberRow, NumbersConfig } from '../../../schema/routing/number-settings.ts';
@@ -78,21 +79,30 @@ function otherMatches(query: TableQuery, number: SoughtNumber, dialing: Dialing 
   if (!table?.rejects && blockedAt === undefined && !(dialing && table?.hasNationalRows)) return [];
   const written = dialledIn(number.written);
   const globals = globalSpellings([number.global ?? written], dialing);
-  const holds = (match: Match | undefined, fixed: number): match is Match =>
-    match?.row.reject !== undefined && match.row.pattern.replace('*', '').length >= fixed;
-  const found = globals.flatMap(({ fixed, user }) => {
+  const ofGlobals = globals.flatMap(({ fixed, user }) => {
     const match = matchOf(query, user, { international: international !== false });
     // In an international table, no row stands for an outside line.
-    return holds(match, international === true ? 0 : fixed) ? match : [];
+    return match && rejectsBy(match.row, international === true ? 0 : fixed) ? match : [];
   });
   const nationals = globals.flatMap((global) => nationalSpellings(global, dialing));
-  for (const { fixed, user } of [{ user: written, fixed: 0 }, ...nationals]) {
-    const match = matchOf(query, user, { international: false, isLocal: true });
-    const digits = match?.row.pattern.replace(/\D/g, '') ?? '';
-    const isNational = international !== true || digits.startsWith('0') || !mayBeginGlobal(digits);
-    if (match && (/^0[1-9]/.test(digits) || (isNational && holds(match, fixed)))) found.push(match);
-  }
-  return found;
+  return [
+    ...ofGlobals,
+    ...[{ user: written, fixed: 0 }, ...nationals].flatMap((each) => nationalMatch(query, each) ?? []),
+  ];
+}
+
+/** The row without a country code that holds for a national spelling. */
+function nationalMatch(query: TableQuery, { fixed, user }: Spelling): Match | undefined {
+  const match = matchOf(query, user, { international: false, isLocal: true });
+  if (!match || /^0[1-9]/.test(match.row.pattern)) return match;
+  const digits = match.row.pattern.replace(/\D/g, '');
+  const isNational = query.international !== true || digits.startsWith('0') || !mayBeginGlobal(digits);
+  return isNational && rejectsBy(match.row, fixed) ? match : undefined;
+}
+
+/** Whether a row rejects, and fixes at least so many characters. */
+function rejectsBy({ pattern, reject }: NumberRow, fixed: number): boolean {
+  return reject !== undefined && pattern.replace('*', '').length >= fixed;
 }
 
 function matchOf(query: TableQuery, user: string, reading: NumberReading): Match | undefined {
