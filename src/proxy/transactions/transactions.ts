@@ -260,15 +260,7 @@ export class Transactions {
   receiveResponse(response: SipMessage, from?: Flow): boolean {
     const key = clientKey(response) ?? '';
     const running = this.#clients.get(key);
-    if (!running) {
-      const finished = this.#finishedClients.get(key);
-      if (finished?.walk) finished.walk.receive(response, from, this.#parts.pod);
-      else if (finished && acceptsInvite(response)) {
-        this.#parts.repeatedAnswers.note(response, from);
-        report(response, finished.user);
-      }
-      return finished !== undefined;
-    }
+    if (!running) return this.#receiveLate(this.#finishedClients.get(key), response, from);
     this.silent.responded(running, response, from);
     if (!running.walk && running.handle.tx.state === 'accepted' && acceptsInvite(response))
       this.#parts.repeatedAnswers.note(response, from);
@@ -284,6 +276,16 @@ export class Transactions {
     if (running.isOver || (via === handle.flow.via && handle.heardAt === undefined)) return;
     handle.heardAt = via ?? this.#parts.pod;
     this.#overOtherPods.set(running, this.#runtime.monotonicMs());
+  }
+
+  #receiveLate(finished: FinishedClient | undefined, response: SipMessage, from: Flow | undefined): boolean {
+    if (finished?.walk) {
+      finished.walk.receive(response, from, this.#parts.pod);
+    } else if (finished && acceptsInvite(response)) {
+      this.#parts.repeatedAnswers.note(response, from);
+      report(response, finished.user);
+    }
+    return finished !== undefined;
   }
 
   #accept(running: Running, response: SipMessage): void {

@@ -7,7 +7,7 @@ import { accountOf } from './binding.ts';
 import { isFirstHop } from './outbound.ts';
 
 const MAX_FLOWS = 50_000;
-const MAX_NAME_LENGTH = 256;
+const MAX_ENTRY_LENGTH = 512;
 /** How long a flow is remembered after its last REGISTER, in ms. */
 const KEPT_MS = 2 * HOUR_MS;
 
@@ -40,17 +40,23 @@ export class RegisteringFlows {
     const isRegister = request.method === 'REGISTER';
     if ((!isRegister && this.#known.size === 0) || !isFirstHop(request)) return flow;
     const key = keyOf(request, flow);
+    const aor = this.#aorAt(key, flow);
+    if (isRegister) this.#note(key, flow, (flow.login ?? accountOf(request)).toLowerCase(), aor);
+    return isRegister || aor === undefined ? flow : { ...flow, registeredAs: aor };
+  }
+
+  #aorAt(key: string, flow: Flow): string | undefined {
     const known = this.#known.get(key);
-    const connection = this.#connections.connectionTo(flow);
     // A NAT may give the port of an ended connection to another device.
-    const aor = known?.connection?.deref() === connection ? known?.aor : undefined;
-    if (!isRegister) return aor === undefined ? flow : { ...flow, registeredAs: aor };
-    const named = (flow.login ?? accountOf(request)).toLowerCase();
+    return known?.connection?.deref() === this.#connections.connectionTo(flow) ? known?.aor : undefined;
+  }
+
+  #note(key: string, flow: Flow, aor: string, former: string = aor): void {
     // The source of a datagram may be forged, so without a password it cannot give a known flow another name.
     const mayRename = flow.transport !== 'UDP' || flow.login !== undefined;
-    if (key.length + named.length <= 2 * MAX_NAME_LENGTH && (mayRename || (aor ?? named) === named))
-      this.#known.set(flat(key), { aor: flat(named), connection: connection && new WeakRef(connection) });
-    return flow;
+    if (key.length + aor.length > MAX_ENTRY_LENGTH || (former !== aor && !mayRename)) return;
+    const connection = this.#connections.connectionTo(flow);
+    this.#known.set(flat(key), { aor: flat(aor), connection: connection && new WeakRef(connection) });
   }
 }
 
