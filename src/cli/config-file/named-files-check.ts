@@ -12,7 +12,7 @@ export function setupWarnings({ dataDir }: ProxyConfig): string[] {
   const why = whyUnwritable(resolve(dataDir));
   if (why === undefined) return [];
   return [
-    `dataDir: this user cannot write to ${resolve(dataDir)} (${why}), so its pod could neither vote nor save calls`,
+    `dataDir: this user cannot write to ${resolve(dataDir)} (${why}), so its pod could not save calls, and might not vote`,
   ];
 }
 

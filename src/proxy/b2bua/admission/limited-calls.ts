@@ -86,12 +86,13 @@ export class LimitedCalls {
 
   /** The calls of a route, target or account on all live pods near this one. */
   countOf(key: string): number {
-    let count = this.#parts.calls.countOf(key);
+    const { calls, mesh } = this.#parts;
+    let count = calls.countOf(key);
     const nowMs = this.#parts.monotonicMs();
     for (const [pod, { boot, counts, untilMs }] of this.#others) {
-      // A dead pod's counts are left out, since its calls count at their next owners.
-      if (untilMs <= nowMs || boot !== this.#parts.mesh.bootOf(pod)) this.#others.delete(pod);
-      else if (this.#parts.mesh.isAlive(pod)) count += counts.get(key) ?? 0;
+      // The counts of a dead process are left out, since its calls count at their next owners.
+      if (untilMs <= nowMs) this.#others.delete(pod);
+      else if (mesh.isAlive(pod) && mesh.bootOf(pod) === boot) count += counts.get(key) ?? 0;
     }
     return count;
   }
