@@ -164,10 +164,10 @@ describe('the choice', () => {
     expect([pod.finalStatuses, called()]).toEqual([['503'], []]);
   });
 
-  test.each([180, 200, 700])('cannot answer with %i: the caller gets 503', (status) => {
+  test.each([180, 200, 700])('cannot answer with %i: the caller gets 403', (status) => {
     pod.receive(INVITE);
     asked[0]({ reject: { status } });
-    expect(pod.lines.slice(1)).toEqual(['SIP/2.0 503 Service Unavailable']);
+    expect(pod.lines.slice(1)).toEqual(['SIP/2.0 403 Forbidden']);
   });
 
   test('applies to a MESSAGE, too', () => {
