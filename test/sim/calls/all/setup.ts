@@ -76,7 +76,7 @@ export function settingsOf(scenario: Scenario, drained = ''): Record<string, unk
     ],
     targets: [...targetsOf(scenario, drained), ...targetsOfServers(scenario), ...peers.map(targetOf)],
     ...(traits.has('keepAlive') && { calls: { keepAlive: {} } }),
-    ...(traits.has('anyTimeout') && { failover: { suspectAfter: `${scenario.suspectAfterMs}ms` } }),
+    failover: { suspectAfter: `${scenario.suspectAfterMs}ms` },
     ...(traits.has('maskedCallIds') && { topologyHiding: { callId: 'mask' } }),
     ...(servers === 'routed' && { sites: { reachable: ['10.0.0.0/16'] } }),
   };

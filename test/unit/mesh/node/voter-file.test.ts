@@ -58,8 +58,8 @@ const CASES = {
 };
 
 /**
- * Votes twice, with the process killed after so many steps, and then twice in a new process. Throws if a power cut could
- * leave a damaged file, or lose a confirmed vote. Returns all files that it could leave, and whether the kill has struck.
+ * Votes twice, with the process killed after so many steps, and then twice in a new process. Returns all files that a power
+ * cut could leave, the faults among them (damage, or the loss of a confirmed vote), and whether the kill has struck.
  */
 async function voteAndCut({ prepare, shards }, steps: number) {
   const disk = new CutDisk();
@@ -82,18 +82,20 @@ async function voteAndCut({ prepare, shards }, steps: number) {
     }
   };
   disk.stepsLeft = steps;
-  await vote([2, 3]).catch(() => expect(disk.stepsLeft).toBeLessThan(0));
+  await vote([2, 3]).catch((error) => {
+    if (disk.stepsLeft >= 0) throw error;
+  });
   const isKilled = disk.stepsLeft < 0;
   disk.stepsLeft = Infinity;
   await vote([4, 5]);
-  expect(faults).toEqual([]);
-  return { files: [...files], isKilled };
+  return { faults, files: [...files], isKilled };
 }
 
 describe('a kill at any step, and a power cut at any moment, leave a whole voter file with all confirmed votes', () => {
   test.each(Object.entries(CASES))('with %s, and release 0.8 can read that file', async (_, scene) => {
     for (let steps = 0, isKilled = true; isKilled; steps++) {
       const result = await voteAndCut(scene, steps);
+      expect(result.faults).toEqual([]);
       expect(result.files.filter((file) => !endsInChecksum(file))).toEqual([]);
       ({ isKilled } = result);
     }
@@ -101,7 +103,11 @@ describe('a kill at any step, and a power cut at any moment, leave a whole voter
 
   test('with a disk that was full before there were slots, and votes that grow', async () => {
     const scene = { ...CASES['a disk that was full before there were slots'], shards: 40 };
-    for (let steps = 0, isKilled = true; isKilled; steps++) ({ isKilled } = await voteAndCut(scene, steps));
+    for (let steps = 0, isKilled = true; isKilled; steps++) {
+      const result = await voteAndCut(scene, steps);
+      expect(result.faults).toEqual([]);
+      ({ isKilled } = result);
+    }
   });
 });
 
