@@ -65,10 +65,11 @@ describe('rehome restart, after a stricter release is installed over running pod
     });
   }
 
-  async function expectRefusal(text: string, ...options: string[]): Promise<void> {
+  /** What a restart prints if it fails, and leaves all processes running. */
+  async function refusalOf(...options: string[]): Promise<string | false> {
     const before = await boots();
-    expect(await restart(...options)).toEqual({ code: 1, text: expect.stringContaining(text) });
-    expect(await boots()).toEqual(before);
+    const { code, text } = await restart(...options);
+    return code === 1 && String(await boots()) === String(before) && text;
   }
 
   function correctTable(index: number): void {
@@ -84,7 +85,7 @@ describe('rehome restart, after a stricter release is installed over running pod
   test(
     'finds a refused table on its own machine, and stops no pod',
     async () => {
-      await expectRefusal('edge-0.csv:3', ...ofFirstPod());
+      expect(await refusalOf(...ofFirstPod())).toContain('edge-0.csv:3');
     },
     TIMEOUT_MS,
   );
@@ -92,7 +93,7 @@ describe('rehome restart, after a stricter release is installed over running pod
   test(
     'does not stop a pod of the last release on another machine whose table is refused',
     async () => {
-      await expectRefusal('edge-1.csv:3', '--url', fleet.pod(1).url);
+      expect(await refusalOf('--url', fleet.pod(1).url)).toContain('edge-1.csv:3');
     },
     TIMEOUT_MS,
   );
@@ -104,7 +105,7 @@ describe('rehome restart, after a stricter release is installed over running pod
       correctTable(1);
       fleet.pod(2).signal('SIGHUP');
       await until(() => isRefusing(2), WITHIN_MS, 'the last pod to refuse its files');
-      await expectRefusal('edge-2.csv:3', ...ofFirstPod());
+      expect(await refusalOf(...ofFirstPod())).toContain('edge-2.csv:3');
     },
     TIMEOUT_MS,
   );
@@ -128,7 +129,9 @@ describe('rehome restart, after a stricter release is installed over running pod
       const isRefused = workerData.checksFiles && workerData.file === ${JSON.stringify(fleet.pod(2).files.config)};
       parentPort.postMessage({ ok: !isRefused, problems: ['a later mistake'] });`;
       writeFileSync(join(releases.program('released'), '../../dist/config-file.worker.js'), worker);
-      await expectRefusal('could not start with the present files: a later mistake', ...ofFirstPod());
+      expect(await refusalOf(...ofFirstPod())).toContain(
+        'could not start with the present files: a later mistake',
+      );
     },
     TIMEOUT_MS,
   );
