@@ -49,7 +49,7 @@ export function clientOf(
   const { localAddress, remoteAddress = '' } = request.socket;
   const isOnMachine = remoteAddress !== '' && (remoteAddress === localAddress || isLoopback(remoteAddress));
   const isPassedOn = isForwarded(request);
-  const isLocal = isOnMachine && !isPassedOn && !isManaged;
+  const isLocal = isOnMachine && !isPassedOn;
   const has = (secret?: string): boolean =>
     given !== null && secret !== undefined && areEqualSecrets(given, secret);
   const hasToken = has(token) || has(adminToken);
@@ -59,7 +59,7 @@ export function clientOf(
     hasToken,
     isForwarded: isPassedOn,
     hasAccess,
-    isAdmin: adminToken === undefined ? isLocal && hasAccess : has(adminToken),
+    isAdmin: adminToken === undefined ? isLocal && hasAccess && !isManaged : has(adminToken),
   };
 }
 
