@@ -183,6 +183,7 @@ export class TestPod {
     Object.assign(callee, { listener: 'trunk', transport: 'UDP', routeSet: [] });
     caller.remoteTarget = `sip:alice@${ALICE}:5070`;
     callee.remoteTarget = `sip:bob@${BOB}:5070`;
+    callee.target ||= record.target;
     return record;
   }
 

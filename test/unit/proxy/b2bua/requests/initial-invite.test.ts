@@ -171,7 +171,7 @@ describe('a CANCEL of the caller', () => {
 
   test('ends a call to an endpoint whose name is still being looked up', () => {
     const { record } = pod.addCall({ target: 'pbx' });
-    Object.assign(record.legs[1], { target: 'pbx', remoteTarget: 'sip:bob@bob.example' });
+    record.legs[1].remoteTarget = 'sip:bob@bob.example';
     const find = jest.spyOn(EndpointNames.prototype, 'find').mockImplementation(() => undefined);
     pod.receive(requestText('INVITE', `sip:bob@203.0.113.1;rh=${record.id}b${record.legs[1].secret}`));
     pod.receive(CANCEL);
