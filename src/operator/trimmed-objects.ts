@@ -1,3 +1,4 @@
+import { withoutFilledInTrust } from '../migrations/former-defaults.ts';
 import { ANNOTATIONS } from '../schema/resources/annotations.ts';
 import type { KubeObject, ObjectMeta } from '../schema/resources/object-type.ts';
 import type { KubeLease, Node, Pod, Service } from '../kube/objects.ts';
@@ -9,7 +10,7 @@ import type { KubeLease, Node, Pod, Service } from '../kube/objects.ts';
 export function trimOwn<T extends KubeObject>(object: T): T {
   const metadata: ObjectMeta & { managedFields?: unknown } = { ...object.metadata };
   delete metadata.managedFields;
-  return { ...object, metadata };
+  return { ...withoutFilledInTrust(object), metadata };
 }
 
 /** Keeps the name and the owners of an object. */

@@ -70,10 +70,10 @@ describe('at the next owner of a call, a server that its target does not list', 
     expect(hangUp(targets, record, 1)).toMatchObject({ flow: { address: EDGE }, user: 'second' });
   });
 
-  test('gets them with a record of the last release, too', () => {
+  test('gets them with a stored record whose leg names no target, too', () => {
     const record = callTo(targets, [['Contact', `<sip:${EDGE}>`]]);
     record.legs[1].target = '';
-    expect(hangUp(targets, record, 1).user).toBe('second');
+    expect(hangUp(targets, decodeRecord(encodeRecord(record)), 1).user).toBe('second');
   });
 
   test('is not confused with the caller, who gets none', () => {
