@@ -1,7 +1,7 @@
 // Finds out whether a callee has picked up while its responses went to a dead pod: the owner of its call, or the
 // gateway through which it was called. The INVITE is cancelled, and a re-INVITE then asks for the answer (design §7).
 
-import type { EditableRecord } from '../../dialog/record.ts';
+import type { EditableLeg, EditableRecord } from '../../dialog/record.ts';
 import { H, MessageEdit, parseMessage, sdpOf, SipMessage } from '../../sip/index.ts';
 import type { Runtime } from '../base/runtime.ts';
 import { SilenceTimer } from '../base/silence-timer.ts';
@@ -102,6 +102,14 @@ export class PickUpCheck {
     this.cancel(() => {
       this.callee.hangUp();
     });
+  }
+
+  /** Gives the callee's own leg the CSeq numbers that the check has used, and the way on which it has reached the callee. */
+  passProgressTo(leg: EditableLeg): void {
+    const [, copy] = this.record.legs;
+    const { connectedTo, firstPeer, gateway, localCSeq, localCSeqEpoch, peer, site, transport } = copy;
+    Object.assign(leg, { connectedTo, firstPeer, gateway, peer, site, transport });
+    if (localCSeq > leg.localCSeq) Object.assign(leg, { localCSeq, localCSeqEpoch });
   }
 
   /** Sends the CANCEL. A phone that has rung, and has lost its flow with the dead pod, gets it when it has connected again. */

@@ -2,7 +2,6 @@
 // there, so it is asked whether it has picked up, as after the death of the call's owner (design §7).
 
 import { leaveEarlyDialogs } from '../../../dialog/early-dialogs.ts';
-import type { EditableLeg, Leg } from '../../../dialog/record.ts';
 import { parseMessage, sdpOf, SipMessage } from '../../../sip/index.ts';
 import type { Call } from '../../calls/call.ts';
 import type { CallWriter } from '../../calls/call-writer.ts';
@@ -60,7 +59,7 @@ export function recoverCallee(
   const answered = (success: SipMessage, isNewCall: boolean): void => {
     attempt.onAbandon = undefined;
     writer.edit(call, (record) => {
-      takeProgress(record.legs[1], check.record.legs[1]);
+      check.passProgressTo(record.legs[1]);
       for (const open of record.open)
         if (open.method === 'INVITE' && open.from === 0) open.cseqOut = success.cseq;
       if (isNewCall && call.phase.name === 'ringing') leaveEarlyDialogs(call.phase.setup.early, record);
@@ -71,7 +70,7 @@ export function recoverCallee(
     if (attempt.isAbandoned || call.phase.name !== 'ringing') return;
     attempt.onAbandon = undefined;
     writer.edit(call, ({ legs }) => {
-      takeProgress(legs[1], check.record.legs[1]);
+      check.passProgressTo(legs[1]);
     });
     missed(check.callee.hasResponded);
   };
@@ -88,11 +87,4 @@ export function recoverCallee(
       else goOn();
     },
   });
-}
-
-/** Gives a leg the CSeq numbers that its copy has used, and the way on which that copy has reached the callee. */
-function takeProgress(leg: EditableLeg, copy: Leg): void {
-  const { connectedTo, firstPeer, gateway, localCSeq, localCSeqEpoch, peer, site, transport } = copy;
-  Object.assign(leg, { connectedTo, firstPeer, gateway, peer, site, transport });
-  if (localCSeq > leg.localCSeq) Object.assign(leg, { localCSeq, localCSeqEpoch });
 }

@@ -1,6 +1,7 @@
 import type { CalleeStart } from '../../../dialog/call-start.ts';
 import { buildCancel } from '../../../dialog/cancel.ts';
 import { replacementAt, replacementOf } from '../../../dialog/either-leg.ts';
+import { withTokenOf } from '../../../dialog/hop.ts';
 import { isReplaced } from '../../../dialog/in-dialog-check.ts';
 import type { EditableRecord } from '../../../dialog/record.ts';
 import { raiseInterval, writeInvite, type Invitation } from '../../../policy/replacement/invite.ts';
@@ -12,6 +13,7 @@ import { Forks } from '../../calls/forks.ts';
 import { InviteAttempt } from '../../calls/invite-attempt.ts';
 import type { Run } from '../../calls/operation-run.ts';
 import type { OwnRequests } from '../../calls/own-requests.ts';
+import type { CallsServices } from '../../calls/services.ts';
 import { allowingTransfers } from '../../calls/transferred-calls.ts';
 import type { StalledPods } from '../../cluster/stalled-pods.ts';
 import type { Credentials } from '../../routing/targets/credentials.ts';
@@ -44,6 +46,7 @@ export interface ServerInviteParts {
   readonly credentials: Credentials;
   readonly knownTargets: KnownTargets;
   readonly listeners: Listeners;
+  readonly newPickUpCheck: CallsServices['newPickUpCheck'];
   readonly requests: OwnRequests;
   readonly runtime: Runtime;
   readonly stalled: StalledPods;
@@ -90,7 +93,7 @@ export class ServerInvite {
     };
     this.#parts.writer.change(call, noteCancel, 'request', () => {
       const text = allowingTransfers(this.#parts.knownTargets, call, invitation.leg, invite.text);
-      if (!this.#isAbandoned) this.#open(text, hop.branch);
+      if (!this.#isAbandoned) this.#open(invite, text, hop.branch);
     });
   }
 
@@ -110,7 +113,7 @@ export class ServerInvite {
     if (this.success) this.#forks.end(this.start.invitation.draft, this.success);
   }
 
-  #open(text: string, branch: string): void {
+  #open(invite: SipMessage, text: string, branch: string): void {
     const { failed, invitation, responded, ringMs, run, server } = this.start;
     const mayRetransmit = (): boolean => !this.#isAbandoned && run.mayAct();
     if (!mayRetransmit()) {
@@ -136,6 +139,49 @@ export class ServerInvite {
       refused: this.#refused.bind(this),
       failed: (cause) => {
         if (!this.success) failed(FAILURES[cause]);
+      },
+      lostGateway: this.#recover.bind(this, attempt, invite),
+    });
+  }
+
+  /** Connects a server that has picked up while its responses went to a dead pod, and calls any other one again. */
+  #recover(attempt: InviteAttempt, invite: SipMessage, cause: 'timeout' | 'transport'): void {
+    const { failed, invitation, ringMs, run } = this.start;
+    const { draft, leg } = invitation;
+    const mayAct = run.mayAct.bind(run);
+    const check = this.#parts.newPickUpCheck(attempt.copyDialog(), attempt.writeLateCancel(), mayAct);
+    if (attempt.isAbandoned) {
+      check.release();
+      return;
+    }
+    attempt.onAbandon = check.release.bind(check);
+    const settle = (): void => {
+      attempt.onAbandon = undefined;
+      this.answer = '';
+      check.passProgressTo(draft.legs[1]);
+    };
+    const callAgain = (): void => {
+      if (this.#isAbandoned) return;
+      settle();
+      if (check.callee.hasResponded) this.send();
+      else failed(FAILURES[cause]);
+    };
+    check.ask({
+      invite,
+      offer: sdpOf(invite),
+      edit: (text) => withTokenOf(text, draft, draft.id, leg),
+      answerMs: undefined,
+      ringing: this.#watch.bind(this, ringMs),
+      answered: (success) => {
+        settle();
+        this.#succeeded(success);
+      },
+      repeated: this.#succeeded.bind(this),
+      refused: ({ status }) => {
+        failed(status);
+      },
+      missed: (isInTime) => {
+        check.hangUp(isInTime, callAgain);
       },
     });
   }
