@@ -1,4 +1,7 @@
 import { H, MessageEdit, parseMessage, parseUri, SipMessage, withUser, type HeaderId } from '../sip/index.ts';
+import { forwardInvite } from './forward-request.ts';
+import { withBranch, type LegHop } from './hop.ts';
+import type { EditableRecord } from './record.ts';
 
 /** The headers that belong to the first INVITE's transaction, path, body or negotiation, and not to its call. */
 const NOT_REPEATED: ReadonlySet<HeaderId> = new Set([
@@ -19,6 +22,18 @@ const NOT_REPEATED: ReadonlySet<HeaderId> = new Set([
   H.Replaces,
   H.Join,
 ]);
+
+/** The INVITE with the headers that another pod has sent to the callee of this record when it forwarded `given`. */
+export function sentInvite(
+  record: EditableRecord,
+  given: SipMessage,
+  hop: LegHop | undefined,
+): SipMessage | undefined {
+  const [caller, callee] = record.legs;
+  const draft: EditableRecord = { ...record, legs: [{ ...caller }, { ...callee }] };
+  const sent = hop && parseMessage(forwardInvite(draft, given, withBranch(hop, '')).text);
+  return sent instanceof SipMessage ? sent : undefined;
+}
 
 /**
  * Adds to a re-INVITE what the first INVITE has said about the call, for a server that takes any INVITE for a new

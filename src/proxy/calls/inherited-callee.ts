@@ -163,9 +163,10 @@ export class InheritedCallee {
     this.#parts.requests.acknowledgeInstead(this.#record, 1, success);
   }
 
-  /** Stops asking the callee, without ending its dialogs. */
+  /** Stops asking the callee, without ending its dialogs. A re-INVITE that rings is cancelled, since no other pod can do that. */
   leave(): void {
     this.#state = 'left';
+    this.#stopRinging();
   }
 
   /** Ends each dialog that the callee may have. `done` is called when it has responded to all BYEs, or their first attempts are over. */
@@ -174,8 +175,7 @@ export class InheritedCallee {
     const open = new Set(this.#tags);
     this.#state = 'ended';
     this.#tags.clear();
-    if (this.#ringsFor) cancelReinvite(this.#parts.requests, this.#record, this.#ringsFor);
-    this.#ringsFor = undefined;
+    this.#stopRinging();
     if (open.size === 0) done?.();
     for (const tag of [...open]) {
       const fork: EditableRecord = { ...this.#record, legs: [caller, answeredLeg(callee, tag)] };
@@ -185,6 +185,11 @@ export class InheritedCallee {
       // Each BYE gets its own CSeq, since a callee that looks only at the Call-ID must not get one CSeq twice.
       takeCSeq(callee, this.#record.epoch);
     }
+  }
+
+  #stopRinging(): void {
+    if (this.#ringsFor) cancelReinvite(this.#parts.requests, this.#record, this.#ringsFor);
+    this.#ringsFor = undefined;
   }
 
   #queue(question: CalleeQuestion, count: number, credentials: readonly HeaderLine[]): void {

@@ -10,7 +10,6 @@ import { WITHHELD_USER, withTokenOf } from '../../../dialog/hop.ts';
 import { otherLeg, type DialogRecord, type EditableRecord } from '../../../dialog/record.ts';
 import type { Transfer } from '../../../dialog/transfer-record.ts';
 import { addressesOf } from '../../../dialog/withheld-identity.ts';
-import { ringLimitIn } from '../../../policy/replacement/referral.ts';
 import type { TimerEntry, TimingWheel } from '../../../runtime/timing-wheel.ts';
 import { H, parseMessage, sdpOf, SipMessage, uriOf, type HeaderLine } from '../../../sip/index.ts';
 import type { TokenKeys } from '../../base/keys.ts';
@@ -44,14 +43,16 @@ import { LeftInvite } from './left-invite.ts';
 import type { LeftParties } from './left-parties.ts';
 import { PartyDialogs } from './party-dialogs.ts';
 import type { PartyQuestion, PartyRoute } from './party-routes.ts';
-import { answeredParty, INTERRUPTED, type Party, type PartyAnswer, type StoredParty } from './party.ts';
+import {
+  answeredParty,
+  INTERRUPTED,
+  ringLimitOf,
+  type Party,
+  type PartyAnswer,
+  type StoredParty,
+} from './party.ts';
 import { addressedTo, asReplacing, isWithheldParty, joinedParty } from './replacing-party.ts';
 import { untilCopied, type RunningTransfer } from './running-transfer.ts';
-import { LONGEST_TRANSFER_MS } from './transfer-reports.ts';
-
-/** How long a new party may ring if its route has no `timeouts`, in ms. */
-const RING_MS = 60_000;
-const LONGEST_RING_MS = LONGEST_TRANSFER_MS - RING_MS;
 
 const NOWHERE: Destination = { target: '', rewrites: [], hops: [], media: '' };
 
@@ -127,7 +128,7 @@ export class DialledParty implements Party, SearchUser, Setup {
     this.#forks = new Forks(parts.requests);
     this.record = this.#newRecord(NOWHERE);
     this.record.numbers = parts.routes.dialings.read(invite, flow).numbers;
-    this.#limitTo(RING_MS);
+    this.#limitRinging();
     parts.findParty({ invite, flow, use: this.#routed.bind(this) });
   }
 
@@ -193,7 +194,7 @@ export class DialledParty implements Party, SearchUser, Setup {
     const call = calls.add(this.record, { name: 'ringing', setup: this });
     this.#call = call;
     call.left = left;
-    if (targets.hasTimeouts) this.#limitTo(LONGEST_RING_MS);
+    if (targets.hasTimeouts) this.#limitRinging();
     const seek = (invite: SipMessage | undefined): void => {
       if (this.#state !== 'calling') {
         media.end(call.record);
@@ -216,10 +217,9 @@ export class DialledParty implements Party, SearchUser, Setup {
     else media.begin(call, relays, this.#invite, seek);
   }
 
-  #limitTo(defaultMs: number): void {
+  #limitRinging(): void {
     const { runtime, wheel } = this.#parts;
-    const limitMs = ringLimitIn(this.#running.transfer.referTo) ?? defaultMs;
-    this.#untilMs = this.#beganMs + Math.min(limitMs, LONGEST_RING_MS);
+    this.#untilMs = this.#beganMs + ringLimitOf(this.#running.transfer, this.#targets?.hasTimeouts === true);
     wheel.clear(this.#limit);
     this.#limit = wheel.set(Math.max(0, this.#untilMs - runtime.monotonicMs()), () => {
       if (!this.answer) this.giveUp(unanswered(408));

@@ -7,17 +7,28 @@ import { withTokenOf } from '../../../dialog/hop.ts';
 import type { EditableRecord } from '../../../dialog/record.ts';
 import { decodeRecord } from '../../../dialog/snapshot.ts';
 import type { Dialling, JoinedLeg } from '../../../dialog/transfer-record.ts';
-import { sdpOf, type HeaderLine, type SipMessage } from '../../../sip/index.ts';
+import { sentInvite } from '../../../dialog/whole-reinvite.ts';
+import { H, sdpOf, type HeaderLine, type SipMessage } from '../../../sip/index.ts';
 import type { Runtime } from '../../base/runtime.ts';
-import type { InheritedCallee } from '../../calls/inherited-callee.ts';
+import { SilenceTimer } from '../../base/silence-timer.ts';
+import type { CalleeQuestion, InheritedCallee } from '../../calls/inherited-callee.ts';
 import type { Run } from '../../calls/operation-run.ts';
 import type { OwnRequests } from '../../calls/own-requests.ts';
 import type { CallEnd } from '../../cdr/cdr.ts';
 import type { MeshView } from '../../cluster/mesh-view.ts';
 import type { PartyReport } from '../../cluster/pod-message.ts';
 import type { RouteTable } from '../../routing/routes/routes.ts';
+import type { Listeners } from '../../transport/listeners.ts';
+import { unanswered } from '../requests/call-failures.ts';
 import type { LeftParties } from './left-parties.ts';
-import { answeredParty, INTERRUPTED, type Party, type PartyAnswer, type StoredParty } from './party.ts';
+import {
+  answeredParty,
+  INTERRUPTED,
+  ringLimitOf,
+  type Party,
+  type PartyAnswer,
+  type StoredParty,
+} from './party.ts';
 import { untilCopied, type RunningTransfer, type RunningTransferParts } from './running-transfer.ts';
 
 /** For how long a party that has picked up is sure to wait for its ACK, in ms (RFC 3261 §13.3.1.4). */
@@ -26,6 +37,7 @@ const ACK_PATIENCE_MS = 30_000;
 export interface InheritedPartyParts extends RunningTransferParts {
   readonly endJoinedCall: (joined: JoinedLeg) => void;
   readonly leftParties: LeftParties;
+  readonly listeners: Listeners;
   readonly mesh: MeshView;
   readonly newInheritedCallee: (record: EditableRecord, cancel: string) => InheritedCallee;
   readonly requests: OwnRequests;
@@ -39,6 +51,8 @@ interface Branch {
   readonly callee: InheritedCallee;
   /** The status with which this branch has refused the re-INVITE; 0 for no response. */
   status?: number;
+  /** The branch has taken the re-INVITE for a new call, and has rung for it. */
+  hasRung?: true;
 }
 
 /** A party whose dialog this pod has not begun for this call: a former owner has dialled it, or it comes from another call. */
@@ -51,6 +65,7 @@ export class InheritedParty implements Party {
   readonly #parts: InheritedPartyParts;
   readonly #run: Run;
   readonly #running: RunningTransfer;
+  readonly #invite: SipMessage | undefined;
   #dialling: Dialling;
   /** The dialogs that the party may have; empty while it rings on for the pod that has dialled it. */
   #branches: Branch[] = [];
@@ -62,11 +77,12 @@ export class InheritedParty implements Party {
     parts: InheritedPartyParts,
     run: Run,
     running: RunningTransfer,
-    { dialling, record }: StoredParty,
+    { dialling, invite, record }: StoredParty,
   ) {
     this.#parts = parts;
     this.#run = run;
     this.#running = running;
+    this.#invite = invite;
     this.#dialling = dialling;
     const formerCSeq = record.epoch < running.call.record.epoch ? nextCSeq(record.legs[1], record.epoch) : 0;
     this.record = this.#adopted(record);
@@ -136,7 +152,9 @@ export class InheritedParty implements Party {
       this.#refused(branch, 0);
       return;
     }
+    const whole = this.#asNewCall(branch);
     callee.ask({
+      ...(whole && { whole }),
       offer: record.legs[1].sdpSent,
       edit: (text) => withTokenOf(text, record, call.record.id, transfer.leg),
       answered: this.#succeeded.bind(this, branch),
@@ -144,14 +162,44 @@ export class InheritedParty implements Party {
     });
   }
 
+  /**
+   * What lets the re-INVITE stand for the cancelled INVITE. That is undefined if the party is known to have stopped
+   * ringing, or needs Replaces, which a re-INVITE must not have (RFC 3891 §3).
+   */
+  #asNewCall(branch: Branch): CalleeQuestion['whole'] {
+    const { record } = branch;
+    const [, { listener, transport }] = record.legs;
+    const isOpen = record.state === 'early' && !this.#outcome;
+    if (!isOpen || !this.#invite || this.#invite.has(H.Replaces)) return undefined;
+    const invite = sentInvite(record, this.#invite, this.#parts.listeners.hop(listener, transport));
+    return invite && { invite, ringing: this.#ringing.bind(this, branch) };
+  }
+
+  /** Gives a branch that rings for the re-INVITE as much time as a new INVITE would get. */
+  #ringing(branch: Branch): void {
+    const { routes, runtime } = this.#parts;
+    if (branch.hasRung) return;
+    branch.hasRung = true;
+    const timeouts = routes.timeoutsOf(this.record);
+    const ageMs = runtime.wallMs() - this.record.createdMs;
+    const leftMs = ringLimitOf(this.#running.transfer, timeouts !== undefined) - ageMs;
+    new SilenceTimer(runtime, Math.max(0, Math.min(leftMs, timeouts?.answerMs ?? Infinity)), () => {
+      if (!this.answer) this.failure ??= unanswered(408);
+      this.#run.wake();
+    });
+    this.record.ringMs ||= Math.max(1, ageMs);
+    this.#run.wake();
+  }
+
   #refused(branch: Branch, status: number): void {
     branch.status = status;
     if (this.answer ?? this.#branches.some((each) => each.status === undefined)) return;
-    const outcome = this.#outcome;
+    const rung = this.#branches.find(({ hasRung }) => hasRung);
+    const outcome = rung ? { status: rung.status, mayGoOn: false } : this.#outcome;
     this.mayRingAgain = outcome ? outcome.mayGoOn : this.#hasOnlyRung();
     const seen = this.#dialling.joined === undefined ? (outcome?.status ?? 0) : status;
     const cause = seen === 408 ? 'unanswered' : 'rejected';
-    this.failure = seen === 0 ? INTERRUPTED : { status: seen, cause, isGuess: false };
+    this.failure ??= seen === 0 ? INTERRUPTED : { status: seen, cause, isGuess: false };
     this.#run.wake();
   }
 

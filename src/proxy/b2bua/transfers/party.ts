@@ -1,8 +1,14 @@
 import type { EditableRecord } from '../../../dialog/record.ts';
-import type { Dialling } from '../../../dialog/transfer-record.ts';
+import type { Dialling, Transfer } from '../../../dialog/transfer-record.ts';
 import { answeredDraft } from '../../../policy/replacement/invite.ts';
+import { ringLimitIn } from '../../../policy/replacement/referral.ts';
 import type { HeaderLine, SipMessage } from '../../../sip/index.ts';
 import type { CallEnd } from '../../cdr/cdr.ts';
+import { LONGEST_TRANSFER_MS } from './transfer-reports.ts';
+
+/** How long a new party may ring if its route has no `timeouts`, in ms. */
+const RING_MS = 60_000;
+const LONGEST_RING_MS = LONGEST_TRANSFER_MS - RING_MS;
 
 /** The 2xx of a new party. */
 export interface PartyAnswer {
@@ -17,6 +23,8 @@ export interface PartyAnswer {
 export interface StoredParty {
   readonly dialling: Dialling;
   readonly record: EditableRecord;
+  /** The INVITE by which the party was routed; undefined if the party must not get it again. */
+  readonly invite?: SipMessage | undefined;
 }
 
 /** The call to the new party of a transfer. It only notes how it goes: the transfer acts on that under the lease. */
@@ -38,6 +46,11 @@ export interface Party {
 
 /** The end of a call to a party that its pod could not finish, as after a failover. */
 export const INTERRUPTED: CallEnd = { status: 503, cause: 'lost' };
+
+/** How long a new party may ring at all its addresses together, in ms. */
+export function ringLimitOf({ referTo }: Transfer, hasTimeouts: boolean): number {
+  return Math.min(ringLimitIn(referTo) ?? (hasTimeouts ? Infinity : RING_MS), LONGEST_RING_MS);
+}
 
 /** The record of the call to a party after this 2xx has answered it. */
 export function answeredParty(party: EditableRecord, success: SipMessage, nowMs: number): EditableRecord {

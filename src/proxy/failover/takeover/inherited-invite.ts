@@ -4,9 +4,8 @@
 
 import { defaultPort } from '../../../common/transport.ts';
 import { confirmCallee, MAX_EARLY_DIALOGS, shownTagOf } from '../../../dialog/early-dialogs.ts';
-import { forwardInvite } from '../../../dialog/forward-request.ts';
-import { withBranch } from '../../../dialog/hop.ts';
 import type { EditableRecord } from '../../../dialog/record.ts';
+import { sentInvite } from '../../../dialog/whole-reinvite.ts';
 import { podNameOf } from '../../../schema/base/member-id.ts';
 import { buildResponse, flat, parseMessage, sdpOf, serverKey, SipMessage } from '../../../sip/index.ts';
 import type { Runtime } from '../../base/runtime.ts';
@@ -147,7 +146,8 @@ export class InheritedInvite {
     const { monotonicMs, wallMs } = this.#parts.runtime;
     const record = this.#record;
     const [open] = record.open;
-    const invite = this.#sentInvite();
+    const [, { listener, transport }] = record.legs;
+    const invite = sentInvite(record, this.#invite, this.#parts.listeners.hop(listener, transport));
     // Without the open exchange, the copy does not say what a relay has made of the offer.
     if (!open || !invite) {
       this.#check.cancel(this.#callAgain.bind(this));
@@ -167,15 +167,6 @@ export class InheritedInvite {
       refused: this.#end.bind(this),
       missed: this.#callAgain.bind(this),
     });
-  }
-
-  /** The INVITE with the headers that the dead pod has sent to the callee. */
-  #sentInvite(): SipMessage | undefined {
-    const [caller, callee] = this.#record.legs;
-    const hop = this.#parts.listeners.hop(callee.listener, callee.transport);
-    const draft: EditableRecord = { ...this.#record, legs: [{ ...caller }, { ...callee }] };
-    const sent = hop && parseMessage(forwardInvite(draft, this.#invite, withBranch(hop, '')).text);
-    return sent instanceof SipMessage ? sent : undefined;
   }
 
   /**

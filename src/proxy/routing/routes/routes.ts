@@ -250,6 +250,12 @@ export class RouteTable {
     return this.#byKey.get(key)?.config.media ?? '';
   }
 
+  /** How long a call waits at each address, by the route and the target in its record. */
+  timeoutsOf({ route, target }: DialogRecord): TimeLimits | undefined {
+    return whenToLeave(this.#byKey.get(route)?.config ?? {}, this.#targets.get(target)?.config ?? {})
+      .timeouts;
+  }
+
   /** The headers that a request takes from a redirect of this target. */
   copiedHeadersOf(target: string): readonly string[] {
     return this.#targets.get(target)?.config.redirects?.copyHeaders ?? [];
@@ -484,7 +490,7 @@ function forAllTargets({
 
 /** When a call goes on to the next address or target. The settings of the route override those of its target. */
 function whenToLeave(
-  route: RouteConfig,
+  route: Partial<RouteConfig>,
   { nextOn, timeouts }: Partial<TargetConfig>,
 ): Pick<Route, 'nextOn' | 'timeouts'> {
   return {

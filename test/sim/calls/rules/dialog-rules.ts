@@ -169,11 +169,17 @@ function isForPod(entry: WireEntry): boolean {
   return entry.message.all(STATE).length > 0 || isReferral(entry);
 }
 
+/** The INVITE of a transfer has the id of its REFER. A successor's re-INVITE repeats that header, but dials nobody. */
+function isCopyOf(request: WireEntry, entry: WireEntry): boolean {
+  const isQuestion = isReferral(request) && isRequest(entry, 'INVITE') && !entry.message.isInitial;
+  return idOf(entry) === idOf(request) && !isQuestion;
+}
+
 /** A request is carried out once if its sender got a 2xx, and never twice. */
 function* misdelivered(history: History): Generator<Finding> {
   const { received, sent } = history;
   for (const entry of once(sent.filter((each) => idOf(each) !== '' && history.isInCall(each)))) {
-    const copies = once(received.filter((each) => idOf(each) === idOf(entry)));
+    const copies = once(received.filter((each) => isCopyOf(entry, each)));
     const done = copies.filter((copy) => finalTo(copy, sent)?.message.isSuccess).length;
     const final = finalTo(entry, received);
     if (done > 1) yield [entry, `was carried out ${done} times`];
