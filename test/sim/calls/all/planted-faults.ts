@@ -64,9 +64,7 @@ export const PLANTED_FAULTS: Readonly<Record<string, PlantedFault>> = {
     shows: 'a callee has one live dialog',
   },
   'a callee who has picked up is not asked': {
-    edits: [
-      ['proxy/failover/takeover/inherited-invite.ts', 'hasResponded && this.#callee.mayHaveDialog', 'false'],
-    ],
+    edits: [['proxy/calls/pick-up-check.ts', 'isInTime && this.callee.mayHaveDialog', 'false']],
     faults: 'crash',
     shows: 'a callee who has picked up is not rung again',
   },

@@ -24,7 +24,7 @@ async function afterLoss(act: (run: CallWorld) => Promise<void> | void): Promise
   await run.run(1_000);
   return verdictOn({
     ...run.sip,
-    scenario: { only: 'gone', traits: new Set(), peers: [] },
+    scenario: { only: 'gone', traits: new Set(), peers: [], suspectAfterMs: 1_000 },
     faults,
     cdrs: run.cdrs,
     quietCalls: ['call0', 'call1'],

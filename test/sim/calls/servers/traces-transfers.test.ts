@@ -31,6 +31,7 @@ async function begin(...more: Trait[]): Promise<void> {
     servers: 'private',
     balance: 'Ordered',
     network: 0,
+    suspectAfterMs: 1_000,
   });
   const { run, scenario } = stage;
   const answered = (): void => undefined;
