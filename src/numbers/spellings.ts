@@ -23,11 +23,20 @@ const AMERICAN_EXIT = /^011(?=[1-9]\d{8})/;
 const PLUSLESS = /^[1-9]\d{10,14}$/;
 /** A code such as `*31#` or `*67` before a public number, which carriers then dial with that feature. */
 const FEATURE_CODE = /^(?:[*#]{1,2}\d{2,3}[*#]|\*\d\d)(?=\+?\d{7})/;
+/** The prefixes that select a carrier for one call, by country code. No number begins with them. */
+const CARRIER_SELECTION: ReadonlyMap<string | undefined, RegExp> = new Map([
+  ['1', /^101\d{4}(?=[01]\d{9})/],
+  ['49', /^010(?:0\d\d|[1-9]\d)(?=0\d{6})/],
+]);
 
-/** The number behind a feature code, also in E.164 if `dialing` knows that form; nothing for any other user. */
+/**
+ * The number behind a feature code or a carrier selection, also in E.164 if `dialing` knows that form; nothing for any
+ * other user.
+ */
 export function behindFeatureCode(user: string, dialing: Dialing | undefined): string[] {
-  if (!FEATURE_CODE.test(user)) return [];
-  const number = user.replace(FEATURE_CODE, '');
+  const selection = dialing && CARRIER_SELECTION.get(planOf(dialing.country)?.code);
+  const number = user.replace(FEATURE_CODE, '').replace(selection ?? '', '');
+  if (number === user) return [];
   return [number, (dialing && e164Of(number, dialing)) ?? []].flat();
 }
 

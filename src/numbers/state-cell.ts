@@ -24,6 +24,8 @@ const WORDS: readonly (readonly [CellState, RegExp])[] = [
     /^(?:(?:pending)?(?:in|de)c(?:reased?)?|up|down|(?:un|not?)?change[ds]?|nc|same|none|updated?|modified)$/,
   ],
 ];
+/** A state that is followed by its reason or date, as in "Blocked since May" and "Barred (fraud)". */
+const EXPLAINED = /^(.+?)(?: (?:since|due to|because|by|seit|wegen) | ?[(:,]| [-–] )/;
 const MAY_BLOCK =
   /\b(?:block(?:ed)?|barred|closed|disabled|inactive|suspended|gesperrt|deleted|removed|discontinued|(?:un|not )(?:available|supported|offered)|do not)\b/i;
 
@@ -38,6 +40,8 @@ export function readState(cell: string): CellState {
   const text = cell.toLowerCase().replaceAll('_', ' ');
   // "New rate" does not mark a new prefix: the prefix has had another rate before.
   if (/^new (?:rate|price)$/.test(text)) return 'open';
+  const state = EXPLAINED.exec(text)?.[1];
+  if (state !== undefined && readState(state) === 'blocked') return 'blocked';
   const word = text.replace(SUBJECT, '').replace(/[\s.=-]/g, '');
   return WORDS.find(([, words]) => words.test(word))?.[0] ?? 'unknown';
 }

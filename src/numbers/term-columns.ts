@@ -124,9 +124,14 @@ export class TermColumns {
     };
   }
 
-  /** Where rates decide, a row whose state is unknown is tried last. In any other table it would simply take its calls. */
+  /**
+   * Where rates decide, a row whose state is unknown is tried last, unless the cell is in a column that only serves to
+   * block. In any other table it would simply take its calls.
+   */
   #doubtState(cells: readonly string[], cell: string, note: NoteCell): void {
-    if (this.#file.order !== 'Rate' && this.#statesIn(cells, false).has('unknown'))
+    const { blocked, enabled } = this.positions;
+    const isSwitch = [...blocked, ...enabled].some((at) => plainCell(cells[at] ?? '') === cell);
+    if (isSwitch || (this.#file.order !== 'Rate' && this.#statesIn(cells, false).has('unknown')))
       throw new CellError(
         `${quoted(cell)} is not understood as a state: write active or blocked, or list the column in columns.ignore`,
       );

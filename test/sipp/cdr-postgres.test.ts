@@ -157,6 +157,7 @@ test('the statements in the docs work, with CDRs that came over TLS', async () =
     { from: '<sip:201@10.0.0.1;user=phone>', durationMs: 1, via: 'outside' },
     { answer: '', durationMs: 0, status: 486, attempts: [tried('cheap', 503), tried('dear', 486)] },
     { via: 'internal', from: '<sip:+4940999@carrier.example>', attempts: [tried('pbx', 200)] },
+    { callingNumber: '+4940999', transferOf: '5', attempts: [] },
     { start: '2020-01-01T00:00:00Z', answer: '' },
   ].map((each, index) => ({ ...call, cdr: String(index), ...each }));
   expect(await send(calls, { caFile: database.caFile })).toBeUndefined();
@@ -177,11 +178,13 @@ test('the statements in the docs work, with CDRs that came over TLS', async () =
       calls_without_rate: '0',
       calls_to_review: '1',
     },
+    { customer: 'transfers', calls: '1' },
   ]);
   const bySixSeconds = bill.replace('60 AS first_seconds, 60', '30 AS first_seconds, 6');
   expect(await database.query(bySixSeconds)).toMatchObject([
     { minutes: '1.6', cost: '0.01' },
     { minutes: '3.3', cost: '0.066' },
+    { customer: 'transfers' },
   ]);
   expect(await database.query(rates)).toEqual([
     { carrier: 'cheap', attempts: '2', answer_rate: '0.0' },

@@ -2,7 +2,7 @@ import { byName } from '../../common/by-name.ts';
 import { isSecure } from '../../common/transport.ts';
 import type { DocumentPosition } from '../base/document-position.ts';
 import { calledTargets, withoutRedirectServer } from './called-targets.ts';
-import { isTrunk } from './default-callers.ts';
+import { defaultCallers, isTrunk } from './default-callers.ts';
 import { isOpenToAnyone, openEntryIn } from './open-listeners.ts';
 import type { DraftListener, DraftRoute, DraftRouting } from './routing-draft.ts';
 import { sendersIn } from './transport-checks.ts';
@@ -48,6 +48,7 @@ export function openTrunkCauses(routing: DraftRouting): (route: DraftRoute) => s
   const calledBy = calledTargets(targets);
   const sendersTo = sendersIn(routing);
   const admitsTargets = (name: string): boolean => !sorting.has(name) && all.get(name)?.sources === undefined;
+  const callers = defaultCallers(routing);
   return (route) => {
     const { from, match = {} } = route;
     if (from === undefined || !all.has(from) || (match.source ?? match.account) !== undefined)
@@ -56,7 +57,16 @@ export function openTrunkCauses(routing: DraftRouting): (route: DraftRoute) => s
     if (open.has(from) && trunks[0] !== undefined)
       return `anyone may call at listener ${from}, and this route would send their calls to target ${trunks[0]} with your credentials: list the networks that may use the route, or [0.0.0.0/0, '::/0'] if everyone may`;
     const own = trunks.find((name) => sendersTo(known.get(name) ?? {}).includes(from));
-    if (own === undefined || !admitsTargets(from)) return undefined;
-    return `listener ${from} has no sources, so it admits the addresses of target ${own}, and this route would send their calls back there with your credentials: list the networks that may use the route, or give the listener sources`;
+    if (!admitsTargets(from) || trunks[0] === undefined) return undefined;
+    if (own !== undefined)
+      return `listener ${from} has no sources, so it admits the addresses of target ${own}, and this route would send their calls back there with your credentials: list the networks that may use the route, or give the listener sources`;
+    if (!all.get(from)?.accounts) return undefined;
+    const free = [...(callers.get(from)?.admitted ?? [])].find(
+      (name) => known.get(name ?? '')?.addresses?.length,
+    );
+    return (
+      free &&
+      `listener ${from} has no sources, so it admits the addresses of target ${free} without a password, and this route would send their calls to target ${trunks[0]} with your credentials: add match.account, or list the networks that need no password`
+    );
   };
 }

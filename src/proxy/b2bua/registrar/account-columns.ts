@@ -1,4 +1,5 @@
 import { plainName, type CsvFormat } from '../../../numbers/csv-file.ts';
+import { quoted } from '../../../numbers/table-problems.ts';
 import { isStateColumn } from './account-state.ts';
 
 /** The names of each column, without separators. Of several that a file has, the earlier one counts. */
@@ -20,6 +21,10 @@ export type Columns = (column: Column) => number;
 
 /** The further columns of the table `subscriber` of Kamailio and OpenSIPS. They say nothing about a login. */
 const OF_SUBSCRIBERS: readonly string[] = ['id', 'emailaddress', 'rpid', 'ha1sha512t256'];
+
+/** Columns with which other systems restrict an account. Left unread, they would let it call when it must not. */
+const RESTRICTING =
+  /^(?:expir(?:es?|y|ation)(?:date|at|on)?|valid(?:from|until|to)|enddate|allowed(?:ips?|networks?)|permit|deny|acl|calllimit|maxchannels)$/;
 
 /** Recognises the header of a table of accounts. */
 export const FORMAT: CsvFormat<Columns> = {
@@ -61,4 +66,13 @@ export function ignoredIn(columns: readonly UsedColumn[]): string[] {
   return columns
     .filter(({ name, use }) => use === 'unread' && name !== '' && !OF_SUBSCRIBERS.includes(plainName(name)))
     .map(({ name }) => name);
+}
+
+/** Why a header cannot be obeyed; undefined if it can. */
+export function headerProblem(names: readonly string[]): string | undefined {
+  const name = names.find((each) => RESTRICTING.test(plainName(each)));
+  return (
+    name &&
+    `the column ${quoted(name)} seems to restrict accounts, and cannot be obeyed: use enabled, maxCalls or a firewall instead, and remove it`
+  );
 }

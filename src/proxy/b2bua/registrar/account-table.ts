@@ -7,7 +7,15 @@ import type { TableFile } from '../../../numbers/read-table.ts';
 import { quoted, TableProblems, type Place } from '../../../numbers/table-problems.ts';
 import { numberKey } from '../../base/accounts/account-numbers.ts';
 import { AccountTable, type Account } from '../../base/accounts/accounts.ts';
-import { FORMAT, ignoredIn, usesOf, type Column, type Columns, type UsedColumn } from './account-columns.ts';
+import {
+  FORMAT,
+  headerProblem,
+  ignoredIn,
+  usesOf,
+  type Column,
+  type Columns,
+  type UsedColumn,
+} from './account-columns.ts';
 import { numbersIn } from './account-number-cell.ts';
 import { accountIn, hasSecret } from './account-row.ts';
 import { isStateColumn, stateIn } from './account-state.ts';
@@ -89,6 +97,8 @@ class AccountRows {
     const counts = { accounts: 0, disabled: 0, withNumbers: 0 };
     const survey = { name: file, columns, isEmpty: true, hasNationalNumbers: false, ...counts };
     this.#files.push(survey);
+    const refusal = headerProblem(csv.names);
+    if (refusal !== undefined) problem(csv.line, refusal);
     const ignored = ignoredIn(columns).slice(0, MAX_NAMED_COLUMNS).map(quoted);
     if (ignored.length > 0)
       this.#warnings.add({ file, line: csv.line }, `these columns are ignored: ${ignored.join(', ')}`);

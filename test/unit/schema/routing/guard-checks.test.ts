@@ -99,6 +99,28 @@ describe.each([
     expect(problemsOf({ inside: { sources: ['any'] }, ...changes })).toEqual([]);
   });
 
+  test('a listener with accounts does not let the addresses of a target call through a trunk by default', () => {
+    const targets = [
+      { name: 'trunk', addresses: ['192.0.2.1'], credentials },
+      { name: 'agent', addresses: ['agents.example'] },
+    ];
+    const problemsWith = (inside, match) =>
+      problemsOf({
+        inside,
+        targets,
+        routes: [
+          { from: 'inside', to: 'trunk', via: 'outside', ...(match && { match }) },
+          { from: 'outside', to: 'agent', via: 'inside' },
+        ],
+      });
+    expect(problemsWith({ accounts })).toEqual(
+      refusal(/target agent without a password.*add match\.account/),
+    );
+    expect(problemsWith({ accounts }, { account: '*' })).toEqual([]);
+    expect(problemsWith({ accounts, sources: NAMED })).toEqual([]);
+    expect(problemsWith({})).toEqual([]);
+  });
+
   test('a trunk cannot be led back to itself by a listener without sources', () => {
     const back = { trunk: { credentials }, route: { via: 'inside' } };
     expect(problemsOf(back)).toEqual(refusal(/match\.source: .*admits the addresses of target trunk/));

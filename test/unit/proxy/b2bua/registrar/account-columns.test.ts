@@ -40,6 +40,15 @@ test('an unknown column gets a warning', async () => {
   ]);
 });
 
+test.each(['Expires', 'valid_until', 'allowed_ip', 'call-limit'])(
+  'the column %s refuses the table',
+  async (name) => {
+    const bytes = Buffer.from(`username,password,${name}\noffice,secret,1`);
+    const { problems } = await readAccounts([{ name: 'a.csv', bytes }], 'rehome');
+    expect(problems.lines).toEqual([expect.stringMatching(/^a\.csv:1: .* seems to restrict accounts/)]);
+  },
+);
+
 test('a row that is commented out is no account, but a password may begin with #', async () => {
   expect((await read('username,password\n#office,secret')).names).toEqual([]);
   expect((await read('id,username,password\n#7,office,secret')).names).toEqual([]);

@@ -46,8 +46,15 @@ function passing(config, numbers: string[]): string[] {
 }
 
 const PREMIUM = ['+499001234567', '00499001234567', '499001234567', '%2331%2300499001234567'];
-const PREMIUM_AT_HOME = [...PREMIUM, '09001234567', 'tel:0-900-1234567', '*31%2309001234567'];
-const ORDINARY_AT_HOME = ['+4940654321', '040654321', '4990', '112', '*31%23040654321'];
+const PREMIUM_AT_HOME = [
+  ...PREMIUM,
+  '0101909001234567',
+  '01001209001234567',
+  '09001234567',
+  'tel:0-900-1234567',
+  '*31%2309001234567',
+];
+const ORDINARY_AT_HOME = ['+4940654321', '040654321', '4990', '112', '*31%23040654321', '01019040654321'];
 
 describe.each<[string, (prefix: string, plan: Plan) => Promise<object>]>([
   [
