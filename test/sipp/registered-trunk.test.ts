@@ -189,7 +189,7 @@ runs.each([['udp', 'current'], ['tcp', 'current'], ...(IS_NIGHTLY ? [['udp', 're
             ? { status: 200, provisional: [{ status: 180 }], delayMs: 2_000 }
             : undefined;
         const inside = pbx.place(owner.place.internal, 'rings');
-        await until(() => pstn.calls.length > before, WITHIN_MS, 'the INVITE');
+        await until(() => inside.ledger.entries.some(({ status }) => status === 180), WITHIN_MS, 'the 180');
         former.signal('SIGSTOP');
         const outside = pstn.calls[before];
         expect(await inside.established).toBe(200);
