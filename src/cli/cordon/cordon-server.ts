@@ -37,7 +37,7 @@ export async function cordonServer(session: Session, server: string, isCordoned:
 async function clustersWith(session: Session, server: string): Promise<string[]> {
   const pods = await proxiesIn(session, session.namespace, undefined);
   const { failures, reports } = await askStatus(pods);
-  const having = reports.filter(({ targets = [] }) => targets.some(({ names }) => names.includes(server)));
+  const having = reports.filter(({ targets }) => targets.some(({ names }) => names.includes(server)));
   if (having.length > 0) return having.map(({ cluster }) => cluster);
   const problem = `no pod in namespace ${session.namespace} knows a server ${server}; "rehome status" lists them`;
   throw new UsageError([problem, ...failures].join('\n'));

@@ -7,11 +7,11 @@ import { table } from '../output/table.ts';
 /** The addresses that pods advertise, and for each listener a line of them that can be pasted into an allow list. */
 export function advertisedText(pods: readonly PodDetails[]): string {
   const hasSeveral = new Set(pods.map(({ cluster }) => cluster)).size > 1;
-  const all = pods.flatMap(({ advertised = [], cluster, pod, sources }) =>
+  const all = pods.flatMap(({ advertised, cluster, pod, sources }) =>
     advertised.map((each) => ({
       ...each,
       pod,
-      sources: sources?.[each.listener] ?? [],
+      sources: sources[each.listener] ?? [],
       listener: (hasSeveral ? `${cluster}/` : '') + each.listener,
     })),
   );

@@ -49,7 +49,7 @@ export function storedCdr(line: string): Cdr | undefined {
     if (!hasType(value[name], type)) return undefined;
   }
   const cdr = value as Cdr;
-  cdr.diagnosis ||= diagnosisByPackets(cdr);
+  if (value['diagnosis'] === '') cdr.diagnosis = diagnosisByPackets(cdr);
   return Number.isNaN(Date.parse(cdr.start) + Date.parse(cdr.end)) ? undefined : cdr;
 }
 

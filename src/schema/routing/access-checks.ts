@@ -49,24 +49,23 @@ export function openTrunkCauses(routing: DraftRouting): (route: DraftRoute) => s
   const sendersTo = sendersIn(routing);
   const admitsTargets = (name: string): boolean => !sorting.has(name) && all.get(name)?.sources === undefined;
   const callers = defaultCallers(routing);
+  const whyAdmitted = (from: string, trunks: readonly string[]): string | undefined => {
+    const own = trunks.find((name) => sendersTo(known.get(name) ?? {}).includes(from));
+    if (own !== undefined)
+      return `listener ${from} has no sources, so it admits the addresses of target ${own}, and this route would send their calls back there with your credentials: list the networks that may use the route, or give the listener sources`;
+    const admitted = all.get(from)?.accounts ? (callers.get(from)?.admitted ?? []) : [];
+    const free = [...admitted].find((name) => known.get(name ?? '')?.addresses?.length);
+    if (free === undefined) return undefined;
+    return `listener ${from} has no sources, so it admits the addresses of target ${free} without a password, and this route would send their calls to a trunk with your credentials: add match.account, or list the networks that need no password`;
+  };
   return (route) => {
     const { from, match = {} } = route;
     if (from === undefined || !all.has(from) || (match.source ?? match.account) !== undefined)
       return undefined;
     const trunks = [...calledBy(withoutRedirectServer(route))].filter((name) => isTrunk(known.get(name)));
-    if (open.has(from) && trunks[0] !== undefined)
+    if (trunks[0] === undefined) return undefined;
+    if (open.has(from))
       return `anyone may call at listener ${from}, and this route would send their calls to target ${trunks[0]} with your credentials: list the networks that may use the route, or [0.0.0.0/0, '::/0'] if everyone may`;
-    const own = trunks.find((name) => sendersTo(known.get(name) ?? {}).includes(from));
-    if (!admitsTargets(from) || trunks[0] === undefined) return undefined;
-    if (own !== undefined)
-      return `listener ${from} has no sources, so it admits the addresses of target ${own}, and this route would send their calls back there with your credentials: list the networks that may use the route, or give the listener sources`;
-    if (!all.get(from)?.accounts) return undefined;
-    const free = [...(callers.get(from)?.admitted ?? [])].find(
-      (name) => known.get(name ?? '')?.addresses?.length,
-    );
-    return (
-      free &&
-      `listener ${from} has no sources, so it admits the addresses of target ${free} without a password, and this route would send their calls to target ${trunks[0]} with your credentials: add match.account, or list the networks that need no password`
-    );
+    return admitsTargets(from) ? whyAdmitted(from, trunks) : undefined;
   };
 }

@@ -1,6 +1,5 @@
 import { expect, test } from '@jest/globals';
 import { parseSipClusterSpec } from '../../../src/schema/resources/sip-cluster.ts';
-import * as fields from '../../../src/migrations/deprecated-fields.ts';
 
 const listeners = [{ name: 'public' }];
 

@@ -47,7 +47,7 @@ export function fingerprintOf(parts: ControlReportParts): string {
   const done = takeovers.map(({ shard, epoch, durationMs }) => [shard, epoch, durationMs !== undefined]);
   const counts = { dialogs: 0, legs: 0, transactions: 0, timers: 0, heldMessages: 0 };
   return JSON.stringify([
-    { ...status, ...counts, shards, problems: status.problems?.map(({ what }) => withoutNumbers(what)) },
+    { ...status, ...counts, shards, problems: status.problems.map(({ what }) => withoutNumbers(what)) },
     without(report, 'dialogs', 'relaying', 'ringing', 'understands'),
     done,
   ]);

@@ -9,7 +9,7 @@ function podWith(pod: string, ...advertised: object[]): PodStatus {
     transports: ['UDP'],
     ...each,
   }));
-  return podStatusSchema.sanitise({ pod, advertised: entries }) as PodStatus;
+  return { ...podStatusSchema.sanitise({ pod, advertised: entries }), sources: {} } as PodStatus;
 }
 
 test('the allow list of a listener has each IP address once, also those behind names', () => {
