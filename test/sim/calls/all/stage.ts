@@ -15,7 +15,7 @@ import { INNER_SERVICE, PHONES, SERVICE } from '../sip-network.ts';
 import { SimRelay } from '../sites/sim-relay.ts';
 import { SteeredWorld } from '../steered-world.ts';
 import { CallMemory } from './call-memory.ts';
-import type { Outage, Scenario, Trouble } from './scenario.ts';
+import { longerStartMsOf, type Outage, type Scenario, type Trouble } from './scenario.ts';
 import { habitsOf, habitsOfPeer, RELAYS, settingsOf, SITE_OF, sitesOf } from './setup.ts';
 import { firstCallerOf } from '../../../../src/dialog/either-leg.ts';
 import { accountTableWith, WITH_ACCOUNTS } from './accounts.ts';
@@ -86,7 +86,7 @@ export class Stage {
     this.service.onChange = (pod) => this.note('service', pod);
     this.run.sip.readyPods = () => this.run.pods.filter((pod) => this.service.has(pod));
     this.peers = scenario.peers.map(
-      (plan) => new Peer(this.run, plan, habitsOfPeer.bind(undefined, scenario)),
+      (plan) => new Peer(this.run, plan, habitsOfPeer.bind(undefined, scenario), longerStartMsOf(scenario)),
     );
     this.steered = new SteeredWorld(this.run);
     this.network.conditions = this.run.sip.conditions = conditionsOf(scenario.network);

@@ -36,13 +36,20 @@ export class Peer {
   /** With false, a device no longer registers. */
   isActive = true;
   readonly #run: CallWorld;
+  readonly #startMs: number;
   readonly #behaviours: readonly Behaviour[];
   /** The messages that a slow peer has not read yet, by call. */
   readonly #unread = new Map<string, (() => void)[]>();
 
-  /** `habitsAt` gives what the user agent at an address does apart from the habits of the plan. */
-  constructor(run: CallWorld, plan: PeerPlan, habitsAt: (address: string) => Partial<Habits> = () => ({})) {
+  /** `habitsAt` gives what the user agent at an address does apart from the habits of the plan. The pods need `startMs` longer than usual to start. */
+  constructor(
+    run: CallWorld,
+    plan: PeerPlan,
+    habitsAt: (address: string) => Partial<Habits> = () => ({}),
+    startMs = 0,
+  ) {
     this.#run = run;
+    this.#startMs = startMs;
     this.plan = plan;
     ({ after: this.after, random: this.random } = run.sip.surroundings(nameOf(plan)));
     this.#behaviours = habitsIn(plan).flatMap(({ begin }) => begin?.(this) ?? []);
@@ -148,7 +155,7 @@ export class Peer {
       register();
       this.after(REGISTER_MS, repeat);
     };
-    this.after(REGISTER_MS, repeat);
+    this.after(REGISTER_MS + this.#startMs, repeat);
     return () => this.after(RECONNECT_MS * this.random(), register);
   }
 

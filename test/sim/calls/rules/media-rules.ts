@@ -23,7 +23,7 @@ function* changedMedia(history: History): Generator<Finding> {
   );
   for (const offer of reinvites.filter((each) => !isHold(each) && history.isInCall(each))) {
     const answer = finalTo(offer, history.received);
-    if (!answer?.message.isSuccess || isHeldDuring(reinvites, offer, answer)) continue;
+    if (!answer?.message.isSuccess || isHeldDuring(history, reinvites, offer, answer)) continue;
     const end = history.ends.find((each) => isSameDialog(each, offer));
     const first = history.sent.find((each) => isDescribing(each, end));
     const agreed = history.received.find((each) => isDescribing(each, end));
@@ -37,9 +37,19 @@ function isHold({ message }: WireEntry): boolean {
 }
 
 /** Whether any end held at some moment between an offer and its answer. An end holds from the moment at which it tries to. */
-function isHeldDuring(reinvites: readonly WireEntry[], offer: WireEntry, answer: WireEntry): boolean {
+function isHeldDuring(
+  { received }: History,
+  reinvites: readonly WireEntry[],
+  offer: WireEntry,
+  answer: WireEntry,
+): boolean {
+  // A refused re-INVITE leaves the session as it was (RFC 3261 §14.1).
+  const isRefused = (resume: WireEntry): boolean => finalTo(resume, received)?.message.isSuccess === false;
   const isLifted = (hold: WireEntry): boolean =>
-    reinvites.some((each) => isSameDialog(each, hold) && each.atMs > hold.atMs && each.atMs <= offer.atMs);
+    reinvites.some(
+      (each) =>
+        isSameDialog(each, hold) && each.atMs > hold.atMs && each.atMs <= offer.atMs && !isRefused(each),
+    );
   return reinvites.some((each) => isHold(each) && each.atMs <= answer.atMs && !isLifted(each));
 }
 

@@ -72,10 +72,13 @@ function* wrongSessions(history: History): Generator<Finding> {
     .flatMap((refer) => answersFor(history, refer))
     .find((leg) => history.isInCall(leg) && isLive(leg));
   if (!staying || !party || !isLive(staying) || history.changing.filter(isLive).length !== 1) return;
+  // A transfer may still be under way when the run calms down, so the sessions count until an end offers a new one.
+  const untilMs =
+    sent.find((each) => each.atMs >= seen.calmMs && isRequest(each, 'INVITE'))?.atMs ?? seen.calmMs;
   const [one, other] = [staying, party].map((end) => {
     const isOwn = (entry: WireEntry): boolean => isSameDialog(entry, end) || isSameTransaction(entry, end);
     const described = once(sent).filter(
-      (each) => each.atMs < seen.calmMs && each.message.body.startsWith('v=') && isOwn(each),
+      (each) => each.atMs < untilMs && each.message.body.startsWith('v=') && isOwn(each),
     );
     const agreed = described.filter(
       (each) => isRequest(each, 'ACK') || finalTo(each, entries)?.message.isSuccess,
