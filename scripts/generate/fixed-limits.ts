@@ -192,17 +192,17 @@ export const FIXED_LIMITS: Readonly<Record<string, readonly FixedLimit[]>> = {
     },
     {
       what: 'early dialogs of a call',
-      constant: ['dialog/early-dialogs.ts', 'MAX_EARLY_DIALOGS'],
+      constant: ['dialog/record/early-dialogs.ts', 'MAX_EARLY_DIALOGS'],
       beyond: 'Provisional responses that would open another one are dropped.',
     },
     {
       what: 'unanswered re-INVITEs and UPDATEs of a call',
-      constant: ['dialog/open-request.ts', 'MAX_OPEN'],
+      constant: ['dialog/record/open-request.ts', 'MAX_OPEN'],
       beyond: 'Further ones are rejected.',
     },
     {
       what: 'REFERs of a call whose NOTIFYs are awaited',
-      constant: ['dialog/forward-request.ts', 'MAX_REFERS'],
+      constant: ['dialog/messages/forward-request.ts', 'MAX_REFERS'],
       beyond: 'The oldest is forgotten.',
     },
     {
@@ -278,7 +278,7 @@ export const FIXED_LIMITS: Readonly<Record<string, readonly FixedLimit[]>> = {
     },
     {
       what: 'requests that a pod claims from the others at one time',
-      constant: ['proxy/calls/request-claims.ts', 'MAX_CLAIMS'],
+      constant: ['proxy/calls/ringing/request-claims.ts', 'MAX_CLAIMS'],
       beyond: 'The pod goes on without asking.',
     },
   ],
@@ -295,7 +295,7 @@ export const FIXED_LIMITS: Readonly<Record<string, readonly FixedLimit[]>> = {
     },
     {
       what: 'prefixes of one list that are copied with each call',
-      constant: ['dialog/address-rewrite.ts', 'MAX_SHORT_PREFIXES'],
+      constant: ['dialog/rewriting/address-rewrite.ts', 'MAX_SHORT_PREFIXES'],
       beyond:
         'After a takeover, the list of the current config applies, or none if the `match` of the route has changed.',
     },

@@ -29,7 +29,7 @@ export const MESH_LIMITS: readonly FixedLimit[] = [
   },
   {
     what: 'ends of calls that a pod keeps for a silent site, in two hours',
-    constant: ['proxy/calls/record-ends.ts', 'MAX_PROLONGED_ENDS'],
+    constant: ['proxy/calls/ending/record-ends.ts', 'MAX_PROLONGED_ENDS'],
     beyond: 'Further ends are forgotten after ten minutes, so a longer partition can bring their calls back.',
   },
   {

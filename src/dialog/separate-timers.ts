@@ -1,5 +1,5 @@
 import { formatSessionExpires, H, type HeaderId, type MessageEdit, type SipMessage } from '../sip/index.ts';
-import type { DialogRecord, Leg } from './record.ts';
+import type { DialogRecord, Leg } from './record/record.ts';
 import { grantedTimer, hasSeparateTimers, sessionExpiresOf } from './session-timer.ts';
 
 /*

@@ -5,7 +5,7 @@ import {
   type SessionExpires,
   type SipMessage,
 } from '../sip/index.ts';
-import { changesOf } from './either-leg.ts';
+import { changesOf } from './record/either-leg.ts';
 import {
   otherLeg,
   type DialogRecord,
@@ -14,7 +14,7 @@ import {
   type Leg,
   type LegIndex,
   type SessionTimer,
-} from './record.ts';
+} from './record/record.ts';
 
 /** An endpoint that gets no refresh hangs up this long before the session expires (RFC 4028 §10). */
 const MARGIN_SECONDS = 32;

@@ -3,7 +3,7 @@
 
 import { dirname, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { maskSecrets } from '../dialog/mask-secrets.ts';
+import { maskSecrets } from '../dialog/privacy/mask-secrets.ts';
 import { AtomicFile } from '../mesh/node/atomic-file.ts';
 import { CallFile } from '../mesh/node/call-file.ts';
 import { TUNED_SECTIONS } from '../mesh/node/mesh-config.ts';

@@ -11,7 +11,7 @@ import { buildCluster, type ClusterServices } from './cluster/services.ts';
 import { buildTransactions, type TransactionsServices } from './transactions/services.ts';
 import type { RelayChannel } from './media/engines/relay-channel.ts';
 import { buildMedia, type MediaServices } from './media/services.ts';
-import { buildHealth, type HealthServices } from './routing/health/services.ts';
+import { buildHealth, type HealthServices } from './routing/paths/services.ts';
 import { buildLocation, type LocationServices } from './routing/location/services.ts';
 import { buildRouting, type RoutingServices } from './routing/services.ts';
 import { buildDiagnosis, type DiagnosisServices } from './cdr/diagnosis/services.ts';

@@ -52,7 +52,7 @@ export function plan(observed: Observed, nowMs: number): Plan {
   const stillBehind = world === withWanted ? behind : podsBehindRouting(world);
   const old = { behind, stillBehind };
   const paused = metadata.annotations?.[ANNOTATIONS.paused.key];
-  const { steps, againAtMs } = paused === undefined ? act(world, old) : watch(world, old, paused);
+  const { steps, againAtMs } = paused === undefined ? act(world, old) : planWhilePaused(world, old, paused);
   return { steps, againAtMs: Math.min(againAtMs, clock.nextDeadlineMs) };
 }
 
@@ -95,7 +95,7 @@ function act(seen: World, { behind, stillBehind }: OldPods): Plan {
 }
 
 /** The plan while the operator is paused: it only writes statuses, and sends settings to running pods. */
-function watch(world: World, { behind, stillBehind }: OldPods, paused: string): Plan {
+function planWhilePaused(world: World, { behind, stillBehind }: OldPods, paused: string): Plan {
   const { roster } = world.observed.cluster.status ?? {};
   const candidates = findCandidates(world, podsToDrain(world), roster?.members ?? []);
   const assignments = world.shards.map((shard) => ({ shard, owner: shard.owner }));

@@ -64,7 +64,7 @@ export function unpack(
 
 /** The last record of each call in a data directory, as the checkout in `root` reads it. */
 export async function callsIn(folder: string, root: string): Promise<DataRecording['calls']> {
-  const { decodeRecord } = await load(root, 'dialog/snapshot.ts');
+  const { decodeRecord } = await load(root, 'dialog/record/snapshot.ts');
   return recordsIn(folder, root, decodeRecord);
 }
 

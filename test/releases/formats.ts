@@ -1,7 +1,7 @@
 import type * as Codec from '../../src/common/codec.ts';
-import type * as Snapshot from '../../src/dialog/snapshot.ts';
+import type * as Snapshot from '../../src/dialog/record/snapshot.ts';
 import type * as MessageCodec from '../../src/mesh/protocol/message-codec.ts';
-import type * as RingingCall from '../../src/proxy/calls/ringing-call.ts';
+import type * as RingingCall from '../../src/proxy/calls/ringing/ringing-call.ts';
 import type * as Binding from '../../src/proxy/routing/location/binding.ts';
 import type * as PodMessage from '../../src/proxy/cluster/pod-message.ts';
 import { load } from './checkout.ts';
@@ -27,8 +27,8 @@ const SMALLEST_RECORD: Field[] = [
 export async function formatsOf(root: string): Promise<Record<string, Format>> {
   const { decode, encode } = await load<typeof Codec>(root, 'common/codec.ts');
   const { meshMessage } = await load<typeof MessageCodec>(root, 'mesh/protocol/message-codec.ts');
-  const record = await load<typeof Snapshot>(root, 'dialog/snapshot.ts');
-  const ringing = await load<typeof RingingCall>(root, 'proxy/calls/ringing-call.ts');
+  const record = await load<typeof Snapshot>(root, 'dialog/record/snapshot.ts');
+  const ringing = await load<typeof RingingCall>(root, 'proxy/calls/ringing/ringing-call.ts');
   const binding = await load<typeof Binding>(root, 'proxy/routing/location/binding.ts');
   const pod = await load<typeof PodMessage>(root, 'proxy/cluster/pod-message.ts');
   return {

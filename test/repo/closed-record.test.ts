@@ -6,12 +6,12 @@ import { beforeAll, expect, test } from '@jest/globals';
 import { ROOT } from '../../scripts/repository.ts';
 
 const HEAD = `
-import { applyNoResponse } from '${ROOT}src/dialog/apply.ts';
-import { takeCSeq } from '${ROOT}src/dialog/epoch-cseq.ts';
-import { noteHangUp } from '${ROOT}src/dialog/hang-up.ts';
-import { replacementAt } from '${ROOT}src/dialog/either-leg.ts';
-import { findOpen } from '${ROOT}src/dialog/open-request.ts';
-import type { DialogRecord, EditableLeg, EditableRecord } from '${ROOT}src/dialog/record.ts';
+import { applyNoResponse } from '${ROOT}src/dialog/record/apply.ts';
+import { takeCSeq } from '${ROOT}src/dialog/messages/epoch-cseq.ts';
+import { noteHangUp } from '${ROOT}src/dialog/messages/hang-up.ts';
+import { replacementAt } from '${ROOT}src/dialog/record/either-leg.ts';
+import { findOpen } from '${ROOT}src/dialog/record/open-request.ts';
+import type { DialogRecord, EditableLeg, EditableRecord } from '${ROOT}src/dialog/record/record.ts';
 import type { Call } from '${ROOT}src/proxy/calls/call.ts';
 import type { Core } from '${ROOT}src/proxy/calls/core.ts';
 import type { SipMessage } from '${ROOT}src/sip/index.ts';

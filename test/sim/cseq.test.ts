@@ -1,6 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
-import { mayUseCSeq, takeCSeq, takeOverRecord } from '../../src/dialog/epoch-cseq.ts';
-import type { DialogRecord } from '../../src/dialog/record.ts';
+import { mayUseCSeq, takeCSeq, takeOverRecord } from '../../src/dialog/messages/epoch-cseq.ts';
+import type { DialogRecord } from '../../src/dialog/record/record.ts';
 import { sampleRecord } from '../unit/dialog/sample-record.ts';
 
 const EPOCHS = 4;

@@ -1,4 +1,4 @@
-import { otherLeg, type DialogRecord, type LegIndex } from '../../src/dialog/record.ts';
+import { otherLeg, type DialogRecord, type LegIndex } from '../../src/dialog/record/record.ts';
 import type { MediaQuality } from '../../src/proxy/media/engines/media-quality.ts';
 import { MediaSessions } from '../../src/proxy/media/media-sessions.ts';
 import { NewServers, type ServerDescriptions } from '../../src/proxy/media/new-servers.ts';

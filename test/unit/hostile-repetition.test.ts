@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import { contactUser } from '../../src/dialog/contact-uri.ts';
+import { contactUser } from '../../src/dialog/addresses/contact-uri.ts';
 import { RouteTable } from '../../src/proxy/routing/routes/routes.ts';
 import {
   H,

@@ -6,7 +6,7 @@ import {
   type HeaderLine,
   type SipMessage,
 } from '../../src/sip/index.ts';
-import { transportParameter } from '../../src/dialog/hop.ts';
+import { transportParameter } from '../../src/dialog/addresses/hop.ts';
 import { PHONE_ALLOW } from './phone-answer.ts';
 import { contactHostPort, hostPort, type SocketAddress } from './phone-address.ts';
 import { requestPath, type PhoneDialog } from './phone-dialog.ts';

@@ -1,4 +1,4 @@
-import { buildCancel } from '../../src/dialog/cancel.ts';
+import { buildCancel } from '../../src/dialog/messages/cancel.ts';
 import { formatRAck, H, type HeaderLine, type SipMessage } from '../../src/sip/index.ts';
 import type { SocketAddress } from './phone-address.ts';
 import type { LineCall, Outcome } from './phone-line.ts';

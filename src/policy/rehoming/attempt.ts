@@ -1,14 +1,14 @@
 // Writes the requests that a re-homing job sends to an endpoint: the re-INVITE, UPDATE or SUBSCRIBE with its offer, and
 // the PRACK or CANCEL that may follow.
 
-import { buildCancel } from '../../dialog/cancel.ts';
-import { noteUsedVersion, repeatedDescription } from '../../dialog/continued-session.ts';
-import { takeCSeq } from '../../dialog/epoch-cseq.ts';
-import { withBranch, type Hop } from '../../dialog/hop.ts';
-import { buildLegRequest } from '../../dialog/local-request.ts';
-import { offerDuringHold, skipMissedVersions } from '../../dialog/own-offer.ts';
-import { otherLeg, type Leg, type LegIndex, type Subscription } from '../../dialog/record.ts';
-import { refreshHeaders } from '../../dialog/subscription.ts';
+import { buildCancel } from '../../dialog/messages/cancel.ts';
+import { noteUsedVersion, repeatedDescription } from '../../dialog/sdp/continued-session.ts';
+import { takeCSeq } from '../../dialog/messages/epoch-cseq.ts';
+import { withBranch, type Hop } from '../../dialog/addresses/hop.ts';
+import { buildLegRequest } from '../../dialog/messages/local-request.ts';
+import { offerDuringHold, skipMissedVersions } from '../../dialog/sdp/own-offer.ts';
+import { otherLeg, type Leg, type LegIndex, type Subscription } from '../../dialog/record/record.ts';
+import { refreshHeaders } from '../../dialog/record/subscription.ts';
 import {
   asAnswer,
   formatRAck,

@@ -1,4 +1,4 @@
-import type { LegIndex, PeerAddress, RehomeResult } from '../../dialog/record.ts';
+import type { LegIndex, PeerAddress, RehomeResult } from '../../dialog/record/record.ts';
 
 /** An effect that the caller of a job performs, in the order given. */
 export type RehomeEffect =

@@ -1,4 +1,4 @@
-import type { LegIndex } from '../../dialog/record.ts';
+import type { LegIndex } from '../../dialog/record/record.ts';
 import type { HeaderLine, SipMessage } from '../../sip/index.ts';
 
 /** An event that a job reacts to. */

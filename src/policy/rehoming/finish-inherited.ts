@@ -1,8 +1,8 @@
-import { repeatedDescription } from '../../dialog/continued-session.ts';
-import { buildLegRequest } from '../../dialog/local-request.ts';
-import { buildLegResponse, repeatAnswer } from '../../dialog/local-response.ts';
-import { acknowledge, closeRequest } from '../../dialog/open-request.ts';
-import { otherLeg, type LegIndex, type OpenRequest } from '../../dialog/record.ts';
+import { repeatedDescription } from '../../dialog/sdp/continued-session.ts';
+import { buildLegRequest } from '../../dialog/messages/local-request.ts';
+import { buildLegResponse, repeatAnswer } from '../../dialog/messages/local-response.ts';
+import { acknowledge, closeRequest } from '../../dialog/record/open-request.ts';
+import { otherLeg, type LegIndex, type OpenRequest } from '../../dialog/record/record.ts';
 import { createBranch } from './branch.ts';
 import type { RehomeEffect } from './effect.ts';
 import { ackNeedsAnswer, inheritedOf, type Inherited } from './inherited.ts';

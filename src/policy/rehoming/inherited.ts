@@ -1,13 +1,13 @@
-import type { Editable } from '../../dialog/editable.ts';
-import { emptyOpenRequest } from '../../dialog/empty-record.ts';
-import { isBusy } from '../../dialog/open-request.ts';
+import type { Editable } from '../../dialog/record/editable.ts';
+import { emptyOpenRequest } from '../../dialog/record/empty-record.ts';
+import { isBusy } from '../../dialog/record/open-request.ts';
 import {
   otherLeg,
   type DialogRecord,
   type EditableRecord,
   type LegIndex,
   type OpenRequest,
-} from '../../dialog/record.ts';
+} from '../../dialog/record/record.ts';
 import { transactionLifeMs, type RehomePolicy } from './policy.ts';
 
 /**

@@ -1,9 +1,9 @@
 // The state of a job, which re-homes one call: it makes both endpoints send to the call's new owner, and finishes the
 // exchanges that the former owner has left open. `next.ts` advances it.
 
-import { nextCSeq, takeOverRecord } from '../../dialog/epoch-cseq.ts';
-import type { LegHop } from '../../dialog/hop.ts';
-import { skipMissedVersions } from '../../dialog/own-offer.ts';
+import { nextCSeq, takeOverRecord } from '../../dialog/messages/epoch-cseq.ts';
+import type { LegHop } from '../../dialog/addresses/hop.ts';
+import { skipMissedVersions } from '../../dialog/sdp/own-offer.ts';
 import type {
   AcceptedInvite,
   DialogRecord,
@@ -12,7 +12,7 @@ import type {
   LegIndex,
   OpenRequest,
   PeerAddress,
-} from '../../dialog/record.ts';
+} from '../../dialog/record/record.ts';
 import type { HeaderLine } from '../../sip/index.ts';
 import { inheritedOf, type Inherited } from './inherited.ts';
 import type { RehomePolicy } from './policy.ts';

@@ -1,5 +1,5 @@
-import { buildLegRequest } from '../../dialog/local-request.ts';
-import type { LegIndex } from '../../dialog/record.ts';
+import { buildLegRequest } from '../../dialog/messages/local-request.ts';
+import type { LegIndex } from '../../dialog/record/record.ts';
 import { hopOf } from './attempt.ts';
 import type { RehomeEffect } from './effect.ts';
 import type { JobContext, RehomeJob } from './job.ts';

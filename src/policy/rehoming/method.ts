@@ -1,4 +1,4 @@
-import type { LegIndex } from '../../dialog/record.ts';
+import type { LegIndex } from '../../dialog/record/record.ts';
 import { unansweredOffer } from './finish-inherited.ts';
 import type { LegProgress, RehomeJob } from './job.ts';
 import type { RehomeMethod } from './policy.ts';

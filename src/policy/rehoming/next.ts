@@ -1,9 +1,9 @@
 // The state machine that re-homes one call after a takeover. It takes one event at a time, moves each leg through the
 // phases of `LegPhase`, and returns the effects for its caller to perform. It does no I/O.
 
-import { noteInCall, provesAlive } from '../../dialog/last-alive.ts';
-import { isBusy } from '../../dialog/open-request.ts';
-import type { LegIndex } from '../../dialog/record.ts';
+import { noteInCall, provesAlive } from '../../dialog/record/last-alive.ts';
+import { isBusy } from '../../dialog/record/open-request.ts';
+import type { LegIndex } from '../../dialog/record/record.ts';
 import { sessionDueAtMs } from '../../dialog/session-timer.ts';
 import { flat, H, sdpOf, type SipMessage } from '../../sip/index.ts';
 import { acknowledgeProvisional, cancelAttempt, challengesCaller, sendAttempt } from './attempt.ts';

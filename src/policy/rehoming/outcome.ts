@@ -1,9 +1,9 @@
 // Decides what follows when a re-homing request is rejected or gets no response: another attempt, now or after a wait,
 // the other method, or the end of the call.
 
-import { skipLostMove } from '../../dialog/epoch-cseq.ts';
-import { hasStableContact } from '../../dialog/hop.ts';
-import { otherLeg } from '../../dialog/record.ts';
+import { skipLostMove } from '../../dialog/messages/epoch-cseq.ts';
+import { hasStableContact } from '../../dialog/addresses/hop.ts';
+import { otherLeg } from '../../dialog/record/record.ts';
 import { H, parseDeltaSeconds, type HeaderLine, type SipMessage } from '../../sip/index.ts';
 import { endSubscriber, sendAttempt } from './attempt.ts';
 import { glareWaitMs, isTemporary, refusedWaitMs, unreachedWaitMs } from './back-off.ts';

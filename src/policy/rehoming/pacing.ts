@@ -1,4 +1,4 @@
-import type { PeerAddress } from '../../dialog/record.ts';
+import type { PeerAddress } from '../../dialog/record/record.ts';
 import { Heap } from './heap.ts';
 import { TokenBucket } from '../../common/token-bucket.ts';
 

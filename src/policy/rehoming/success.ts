@@ -1,10 +1,10 @@
-import { contactUri } from '../../dialog/contact-uri.ts';
-import { noteHoldInAnswer } from '../../dialog/holds.ts';
-import { hasStableContact } from '../../dialog/hop.ts';
-import { buildLegRequest } from '../../dialog/local-request.ts';
-import { acknowledge } from '../../dialog/open-request.ts';
-import { noteCapabilities } from '../../dialog/peer-capabilities.ts';
-import { otherLeg, type LegIndex } from '../../dialog/record.ts';
+import { contactUri } from '../../dialog/addresses/contact-uri.ts';
+import { noteHoldInAnswer } from '../../dialog/sdp/holds.ts';
+import { hasStableContact } from '../../dialog/addresses/hop.ts';
+import { buildLegRequest } from '../../dialog/messages/local-request.ts';
+import { acknowledge } from '../../dialog/record/open-request.ts';
+import { noteCapabilities } from '../../dialog/record/peer-capabilities.ts';
+import { otherLeg, type LegIndex } from '../../dialog/record/record.ts';
 import { noteOwnRefresh } from '../../dialog/session-timer.ts';
 import { changesSession, flat, sdpOf, widensDirection, type SipMessage } from '../../sip/index.ts';
 import { answerFor, hopOf } from './attempt.ts';

@@ -1,5 +1,5 @@
-import { allows } from '../../dialog/peer-capabilities.ts';
-import type { Leg } from '../../dialog/record.ts';
+import { allows } from '../../dialog/record/peer-capabilities.ts';
+import type { Leg } from '../../dialog/record/record.ts';
 
 /**
  * `ignoresUpdate`: it accepts an UPDATE, but keeps sending to the old target.

@@ -1,6 +1,6 @@
-import type { Editable } from '../../dialog/editable.ts';
-import { replacementAt } from '../../dialog/either-leg.ts';
-import type { Consent, DialogRecord, LegIndex, Replacement } from '../../dialog/record.ts';
+import type { Editable } from '../../dialog/record/editable.ts';
+import { replacementAt } from '../../dialog/record/either-leg.ts';
+import type { Consent, DialogRecord, LegIndex, Replacement } from '../../dialog/record/record.ts';
 import { flat, type SipMessage } from '../../sip/index.ts';
 
 /** The header in which a server consents to its replacement, and in which the next one gets the key. */

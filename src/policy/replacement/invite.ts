@@ -1,11 +1,11 @@
-import type { CalleeStart } from '../../dialog/call-start.ts';
-import { forkOf } from '../../dialog/early-dialogs.ts';
-import { bareLeg, replacementOf, rewritesTo } from '../../dialog/either-leg.ts';
-import { emptyLeg } from '../../dialog/empty-record.ts';
-import { takeCSeq } from '../../dialog/epoch-cseq.ts';
-import { withTokenOf, type Hop } from '../../dialog/hop.ts';
-import { buildLegRequest } from '../../dialog/local-request.ts';
-import { noteCapabilities } from '../../dialog/peer-capabilities.ts';
+import type { CalleeStart } from '../../dialog/record/call-start.ts';
+import { forkOf } from '../../dialog/record/early-dialogs.ts';
+import { bareLeg, replacementOf, rewritesTo } from '../../dialog/record/either-leg.ts';
+import { emptyLeg } from '../../dialog/record/empty-record.ts';
+import { takeCSeq } from '../../dialog/messages/epoch-cseq.ts';
+import { withTokenOf, type Hop } from '../../dialog/addresses/hop.ts';
+import { buildLegRequest } from '../../dialog/messages/local-request.ts';
+import { noteCapabilities } from '../../dialog/record/peer-capabilities.ts';
 import {
   otherLeg,
   type DialogRecord,
@@ -14,10 +14,10 @@ import {
   type Leg,
   type LegIndex,
   type ReplacementCause,
-} from '../../dialog/record.ts';
+} from '../../dialog/record/record.ts';
 import { noteOwnRefresh } from '../../dialog/session-timer.ts';
-import { SECRET_DIGITS } from '../../dialog/token.ts';
-import { hideIdentities } from '../../dialog/withheld-identity.ts';
+import { SECRET_DIGITS } from '../../dialog/addresses/token.ts';
+import { hideIdentities } from '../../dialog/privacy/withheld-identity.ts';
 import {
   H,
   MessageEdit,

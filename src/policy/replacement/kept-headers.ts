@@ -1,6 +1,6 @@
-import { withoutOwnHeaders } from '../../dialog/own-headers.ts';
+import { withoutOwnHeaders } from '../../dialog/messages/own-headers.ts';
 
-import type { KeptHeader } from '../../dialog/transfer-record.ts';
+import type { KeptHeader } from '../../dialog/record/transfer-record.ts';
 import { flat, HeaderFilter, type SipMessage } from '../../sip/index.ts';
 
 /** Maximum size of the kept headers of a call, in bytes. Every copy of its record has them. */

@@ -1,6 +1,6 @@
-import { replacementAt } from '../../dialog/either-leg.ts';
-import type { DialogRecord, LegIndex, ReplacementCause } from '../../dialog/record.ts';
-import { canMediaMove } from '../../dialog/server-offer.ts';
+import { replacementAt } from '../../dialog/record/either-leg.ts';
+import type { DialogRecord, LegIndex, ReplacementCause } from '../../dialog/record/record.ts';
+import { canMediaMove } from '../../dialog/sdp/server-offer.ts';
 import { hasConsent, type ConsentRule } from './consent.ts';
 
 /** The settings of a target for the replacement of its servers. */

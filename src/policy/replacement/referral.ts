@@ -1,14 +1,14 @@
 import { flat } from '../../common/flat.ts';
 import { formatHostPort } from '../../common/host-port.ts';
-import type { Rewritten } from '../../dialog/address-rewrite.ts';
-import type { Editable } from '../../dialog/editable.ts';
-import { firstCallerOf, replacementAt, rewritesTo } from '../../dialog/either-leg.ts';
-import { WITHHELD_USER } from '../../dialog/hop.ts';
-import { removes, valueSetBy } from '../../dialog/lasting-privacy.ts';
-import { otherLeg, type DialogRecord, type LegIndex } from '../../dialog/record.ts';
-import { rewriteAddress } from '../../dialog/rewrite.ts';
-import type { Transfer } from '../../dialog/transfer-record.ts';
-import { isWithholding, withholdsByRule } from '../../dialog/withheld-identity.ts';
+import type { Rewritten } from '../../dialog/rewriting/address-rewrite.ts';
+import type { Editable } from '../../dialog/record/editable.ts';
+import { firstCallerOf, replacementAt, rewritesTo } from '../../dialog/record/either-leg.ts';
+import { WITHHELD_USER } from '../../dialog/addresses/hop.ts';
+import { removes, valueSetBy } from '../../dialog/privacy/lasting-privacy.ts';
+import { otherLeg, type DialogRecord, type LegIndex } from '../../dialog/record/record.ts';
+import { rewriteAddress } from '../../dialog/rewriting/rewrite.ts';
+import type { Transfer } from '../../dialog/record/transfer-record.ts';
+import { isWithholding, withholdsByRule } from '../../dialog/privacy/withheld-identity.ts';
 import {
   asRequestUri,
   buildRequest,

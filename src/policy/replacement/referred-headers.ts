@@ -1,9 +1,9 @@
-import { firstCallerOf, replacementAt } from '../../dialog/either-leg.ts';
-import { isOwnHeader } from '../../dialog/own-headers.ts';
-import type { DialogRecord, LegIndex } from '../../dialog/record.ts';
-import { rewriteOwnRequest, type Rewrite } from '../../dialog/rewrite.ts';
-import type { KeptHeader, Transfer } from '../../dialog/transfer-record.ts';
-import { isWithholding } from '../../dialog/withheld-identity.ts';
+import { firstCallerOf, replacementAt } from '../../dialog/record/either-leg.ts';
+import { isOwnHeader } from '../../dialog/messages/own-headers.ts';
+import type { DialogRecord, LegIndex } from '../../dialog/record/record.ts';
+import { rewriteOwnRequest, type Rewrite } from '../../dialog/rewriting/rewrite.ts';
+import type { KeptHeader, Transfer } from '../../dialog/record/transfer-record.ts';
+import { isWithholding } from '../../dialog/privacy/withheld-identity.ts';
 import {
   parseMessage,
   parseUri,

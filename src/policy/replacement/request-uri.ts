@@ -1,7 +1,7 @@
 import { splitHostPort } from '../../common/host-port.ts';
 import { canonicalHost } from '../../common/ip-address.ts';
-import { replacementAt } from '../../dialog/either-leg.ts';
-import type { DialogRecord, Leg, LegIndex, Replacement } from '../../dialog/record.ts';
+import { replacementAt } from '../../dialog/record/either-leg.ts';
+import type { DialogRecord, Leg, LegIndex, Replacement } from '../../dialog/record/record.ts';
 import { parseUri, uriOf, withHostPort, withUser } from '../../sip/index.ts';
 
 /**

@@ -2,17 +2,17 @@
 // or give up (protocol §10).
 
 import { formatHostPort } from '../../common/host-port.ts';
-import type { CalleeStart } from '../../dialog/call-start.ts';
-import { replacementAt, replacementOf } from '../../dialog/either-leg.ts';
-import { isBusy } from '../../dialog/open-request.ts';
+import type { CalleeStart } from '../../dialog/record/call-start.ts';
+import { replacementAt, replacementOf } from '../../dialog/record/either-leg.ts';
+import { isBusy } from '../../dialog/record/open-request.ts';
 import type {
   DialogRecord,
   EditableRecord,
   LegIndex,
   PeerAddress,
   ReplacementCause,
-} from '../../dialog/record.ts';
-import { offerForNewServer } from '../../dialog/server-offer.ts';
+} from '../../dialog/record/record.ts';
+import { offerForNewServer } from '../../dialog/sdp/server-offer.ts';
 import type { Invitation } from './invite.ts';
 import { obstacleTo, type Failure, type ReplacementPolicy } from './policy.ts';
 

@@ -1,11 +1,11 @@
 import { formatHostPort } from '../../common/host-port.ts';
-import type { CalleeStart } from '../../dialog/call-start.ts';
-import { noteUsedVersion, repeatedDescription } from '../../dialog/continued-session.ts';
-import type { Editable } from '../../dialog/editable.ts';
-import { bareLeg, replacementAt, replacementOf } from '../../dialog/either-leg.ts';
-import { emptyRehomeResult } from '../../dialog/empty-record.ts';
-import { nextCSeq } from '../../dialog/epoch-cseq.ts';
-import { acknowledge } from '../../dialog/open-request.ts';
+import type { CalleeStart } from '../../dialog/record/call-start.ts';
+import { noteUsedVersion, repeatedDescription } from '../../dialog/sdp/continued-session.ts';
+import type { Editable } from '../../dialog/record/editable.ts';
+import { bareLeg, replacementAt, replacementOf } from '../../dialog/record/either-leg.ts';
+import { emptyRehomeResult } from '../../dialog/record/empty-record.ts';
+import { nextCSeq } from '../../dialog/messages/epoch-cseq.ts';
+import { acknowledge } from '../../dialog/record/open-request.ts';
 import {
   otherLeg,
   type Consent,
@@ -17,7 +17,7 @@ import {
   type MediaSession,
   type Replacement,
   type ReplacementCause,
-} from '../../dialog/record.ts';
+} from '../../dialog/record/record.ts';
 import { asAnswer } from '../../sip/index.ts';
 
 /*

@@ -1,8 +1,8 @@
-import { adoptDuration } from '../../dialog/billing.ts';
-import type { Editable } from '../../dialog/editable.ts';
-import { bareLeg, replacementOf, rewritesTo } from '../../dialog/either-leg.ts';
-import { WITHHELD_USER } from '../../dialog/hop.ts';
-import { inheritedRewrites } from '../../dialog/lasting-privacy.ts';
+import { adoptDuration } from '../../dialog/record/billing.ts';
+import type { Editable } from '../../dialog/record/editable.ts';
+import { bareLeg, replacementOf, rewritesTo } from '../../dialog/record/either-leg.ts';
+import { WITHHELD_USER } from '../../dialog/addresses/hop.ts';
+import { inheritedRewrites } from '../../dialog/privacy/lasting-privacy.ts';
 import {
   otherLeg,
   type Attachments,
@@ -11,11 +11,11 @@ import {
   type EditableRecord,
   type Leg,
   type LegIndex,
-} from '../../dialog/record.ts';
-import { encodeRecord } from '../../dialog/snapshot.ts';
-import { publicPartOf } from '../../dialog/token.ts';
-import type { Transfer } from '../../dialog/transfer-record.ts';
-import { isWithheld, withholdsByRule } from '../../dialog/withheld-identity.ts';
+} from '../../dialog/record/record.ts';
+import { encodeRecord } from '../../dialog/record/snapshot.ts';
+import { publicPartOf } from '../../dialog/addresses/token.ts';
+import type { Transfer } from '../../dialog/record/transfer-record.ts';
+import { isWithheld, withholdsByRule } from '../../dialog/privacy/withheld-identity.ts';
 import { formerLegsOf } from './steps.ts';
 
 /* What a transfer changes in the record of a call, besides the steps of a replacement. */

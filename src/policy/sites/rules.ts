@@ -1,4 +1,4 @@
-import { otherLeg, type DialogRecord, type Leg, type LegIndex } from '../../dialog/record.ts';
+import { otherLeg, type DialogRecord, type Leg, type LegIndex } from '../../dialog/record/record.ts';
 import { NO_SITE, type Place, type Receiver, type SiteView } from './view.ts';
 
 /** A pod sends to a receiver itself, or through a pod of the receiver's site, or waits until it hears one (protocol §11). */

@@ -1,6 +1,6 @@
 import { sortedBy } from '../../common/order.ts';
 import { isSecure } from '../../common/transport.ts';
-import type { Leg } from '../../dialog/record.ts';
+import type { Leg } from '../../dialog/record/record.ts';
 import type { BoundTrunk } from '../../schema/reports/contact-report.ts';
 import type { Core } from '../calls/core.ts';
 import { isPhoneLeg } from '../routing/next-hop/phone-leg.ts';

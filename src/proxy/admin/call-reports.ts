@@ -2,11 +2,11 @@
 
 import { defined, unlessEmpty } from '../../common/defined.ts';
 import { formatHostPort } from '../../common/host-port.ts';
-import { firstCallerOf } from '../../dialog/either-leg.ts';
-import { maskSecrets } from '../../dialog/mask-secrets.ts';
-import type { DialogRecord, LegIndex } from '../../dialog/record.ts';
-import { boundSites } from '../../dialog/site-binding.ts';
-import { publicPartOf } from '../../dialog/token.ts';
+import { firstCallerOf } from '../../dialog/record/either-leg.ts';
+import { maskSecrets } from '../../dialog/privacy/mask-secrets.ts';
+import type { DialogRecord, LegIndex } from '../../dialog/record/record.ts';
+import { boundSites } from '../../dialog/record/site-binding.ts';
+import { publicPartOf } from '../../dialog/addresses/token.ts';
 import type { ProxyConfig } from '../../schema/config/proxy-config.ts';
 import type {
   DialogReport,
@@ -19,7 +19,7 @@ import { uriOf, userAtHost } from '../../sip/index.ts';
 import type { TokenKeys } from '../base/keys.ts';
 import type { Runtime } from '../base/runtime.ts';
 import type { Sites } from '../base/sites.ts';
-import type { AbsentEndpoints } from '../calls/absent-endpoints.ts';
+import type { AbsentEndpoints } from '../calls/delivery/absent-endpoints.ts';
 import type { Call } from '../calls/call.ts';
 import type { Calls } from '../calls/call-table.ts';
 import { unmaskedTextOf } from '../cdr/cdr-text.ts';

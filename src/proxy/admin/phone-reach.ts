@@ -1,6 +1,6 @@
 import { defined } from '../../common/defined.ts';
-import type { DialogRecord, LegIndex } from '../../dialog/record.ts';
-import { publicPartOf } from '../../dialog/token.ts';
+import type { DialogRecord, LegIndex } from '../../dialog/record/record.ts';
+import { publicPartOf } from '../../dialog/addresses/token.ts';
 import type { PhoneReach } from '../../schema/reports/rehome-outcome.ts';
 import type { Core } from '../calls/core.ts';
 import { aorsOf } from '../cluster/flows/peer-names.ts';

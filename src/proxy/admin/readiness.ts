@@ -7,7 +7,7 @@ import type { ServiceStates } from '../cluster/service-states.ts';
 import { StuckStreams } from '../cluster/stuck-streams.ts';
 import type { UnwritablePods } from '../cluster/unwritable-pods.ts';
 import type { NumberTables } from '../routing/numbers/number-tables.ts';
-import type { Dependencies } from '../routing/health/dependencies.ts';
+import type { Dependencies } from '../routing/paths/dependencies.ts';
 import type { AddressAssignment } from '../transport/listeners.ts';
 import type { Transports } from '../transport/transports.ts';
 import { hearsHalfOfSite } from './isolation.ts';

@@ -1,4 +1,4 @@
-import type { DialogRecord } from '../../dialog/record.ts';
+import type { DialogRecord } from '../../dialog/record/record.ts';
 import type { DecisionCode } from '../../schema/reports/trace-report.ts';
 import type { SipMessage } from '../../sip/index.ts';
 

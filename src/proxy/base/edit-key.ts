@@ -1,4 +1,4 @@
-import type { DialogRecord, EditableRecord } from '../../dialog/record.ts';
+import type { DialogRecord, EditableRecord } from '../../dialog/record/record.ts';
 
 /** The key to the editable record of a call. Only the files of the core that `.dependency-cruiser.mjs` names may import it. */
 export const EDIT: unique symbol = Symbol('edit');

@@ -3,7 +3,7 @@ import { readFile } from 'node:fs/promises';
 import { isDeepStrictEqual } from 'node:util';
 import { RANDOM_DIGITS } from '../../common/dialog-id.ts';
 import { memoised } from '../../common/memoised.ts';
-import { MAC_DIGITS, mintToken, shardHash, verifyToken, type Sign } from '../../dialog/token.ts';
+import { MAC_DIGITS, mintToken, shardHash, verifyToken, type Sign } from '../../dialog/addresses/token.ts';
 import { ControlKeys } from '../../mesh/node/control-signature.ts';
 import { KeyRing } from '../../mesh/node/key-ring.ts';
 import type { Logger } from '../../runtime/logger.ts';

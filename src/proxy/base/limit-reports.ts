@@ -1,4 +1,4 @@
-import type { Leg } from '../../dialog/record.ts';
+import type { Leg } from '../../dialog/record/record.ts';
 import type { Runtime } from './runtime.ts';
 
 /** How often something that keeps happening is logged, in ms. */

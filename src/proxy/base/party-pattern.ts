@@ -5,7 +5,7 @@ import {
   parsePhoneNumber,
   type PhoneNumber,
 } from '../../common/phone-number.ts';
-import { maskSecrets, replaceIdentifiers } from '../../dialog/mask-secrets.ts';
+import { maskSecrets, replaceIdentifiers } from '../../dialog/privacy/mask-secrets.ts';
 import { masked, parseUri, splitList, uriOf } from '../../sip/index.ts';
 import { ExactParty } from './exact-party.ts';
 

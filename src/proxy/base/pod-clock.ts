@@ -1,7 +1,7 @@
 import { BoundedMap } from '../../common/bounded-map.ts';
 import type { ClockReading } from '../../common/clock-reading.ts';
-import type { EditableRecord } from '../../dialog/record.ts';
-import { shiftTimes } from '../../dialog/shift-times.ts';
+import type { EditableRecord } from '../../dialog/record/record.ts';
+import { shiftTimes } from '../../dialog/record/shift-times.ts';
 
 /** A smaller change of the system clock is taken for an error of reading it, in ms. */
 const MIN_STEP_MS = 50;

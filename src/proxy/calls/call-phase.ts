@@ -1,6 +1,6 @@
-import type { EarlyDialogs } from '../../dialog/early-dialogs.ts';
+import type { EarlyDialogs } from '../../dialog/record/early-dialogs.ts';
 import type { CallEnd } from '../cdr/cdr.ts';
-import type { RingingCall } from './ringing-call.ts';
+import type { RingingCall } from './ringing/ringing-call.ts';
 
 /** The initial INVITE of a call, until it is answered. */
 export interface Setup {

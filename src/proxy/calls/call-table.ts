@@ -3,13 +3,13 @@
 
 import { Tally } from '../../common/tally.ts';
 import { TransientMap } from '../../common/transient-map.ts';
-import { endCall } from '../../dialog/apply.ts';
-import { firstCallerOf } from '../../dialog/either-leg.ts';
-import { isInDialog, type DialogId } from '../../dialog/in-dialog-check.ts';
-import type { DialogRecord, EditableRecord } from '../../dialog/record.ts';
-import { findReplaced, type ReplacedDialog } from '../../dialog/replaces.ts';
-import { publicPartOf } from '../../dialog/token.ts';
-import type { DialledLeg } from '../../dialog/transfer-record.ts';
+import { endCall } from '../../dialog/record/apply.ts';
+import { firstCallerOf } from '../../dialog/record/either-leg.ts';
+import { isInDialog, type DialogId } from '../../dialog/messages/in-dialog-check.ts';
+import type { DialogRecord, EditableRecord } from '../../dialog/record/record.ts';
+import { findReplaced, type ReplacedDialog } from '../../dialog/messages/replaces.ts';
+import { publicPartOf } from '../../dialog/addresses/token.ts';
+import type { DialledLeg } from '../../dialog/record/transfer-record.ts';
 import { isSameUri, parseReplaces, uriOf, uriParams, type SipMessage } from '../../sip/index.ts';
 import { limitKeyOf } from '../base/accounts/accounts.ts';
 import { EDIT, ENTER } from '../base/edit-key.ts';

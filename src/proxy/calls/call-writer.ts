@@ -15,11 +15,11 @@
 // acknowledges. If the pod dies after that, its successor re-homes the call with the new SDP. If no standby
 // acknowledges in time, the 200 is sent anyway and counted as an unprotected answer.
 
-import type { Applied } from '../../dialog/apply.ts';
-import { mayUseCSeq } from '../../dialog/epoch-cseq.ts';
-import type { DialogRecord, EditableRecord, Leg, LegIndex } from '../../dialog/record.ts';
-import { encodeRecord } from '../../dialog/snapshot.ts';
-import { publicPartOf } from '../../dialog/token.ts';
+import type { Applied } from '../../dialog/record/apply.ts';
+import { mayUseCSeq } from '../../dialog/messages/epoch-cseq.ts';
+import type { DialogRecord, EditableRecord, Leg, LegIndex } from '../../dialog/record/record.ts';
+import { encodeRecord } from '../../dialog/record/snapshot.ts';
+import { publicPartOf } from '../../dialog/addresses/token.ts';
 import type { ProxyConfig } from '../../schema/config/proxy-config.ts';
 import type { SipMessage } from '../../sip/index.ts';
 import { EDIT, ENTER, type RecordHolder } from '../base/edit-key.ts';

@@ -1,8 +1,8 @@
 // The object for one call on this pod. It holds the replicated record, the call's phase, outbox and operation slot, and
 // the local state that other classes keep for the call, which is lost in a failover.
 
-import type { DialogRecord, EditableRecord, HangUp, LegIndex } from '../../dialog/record.ts';
-import { earlyDialogBytes, recordBytes, uncopiedBytes } from '../../dialog/record-bytes.ts';
+import type { DialogRecord, EditableRecord, HangUp, LegIndex } from '../../dialog/record/record.ts';
+import { earlyDialogBytes, recordBytes, uncopiedBytes } from '../../dialog/record/record-bytes.ts';
 import type { SipMessage } from '../../sip/index.ts';
 import { EDIT, ENTER } from '../base/edit-key.ts';
 import type { Runtime } from '../base/runtime.ts';
@@ -13,8 +13,8 @@ import { Outbox } from '../transactions/outbox.ts';
 import type { TransactionAccount } from '../transactions/transaction-bytes.ts';
 import type { Flow } from '../transport/flow.ts';
 import { mayFollow, type CallPhase, type PhaseName } from './call-phase.ts';
-import { ruleOf, type Activity, type Intent } from './operation-rules.ts';
-import { OperationSlot } from './operation-slot.ts';
+import { ruleOf, type Activity, type Intent } from './operations/operation-rules.ts';
+import { OperationSlot } from './operations/operation-slot.ts';
 
 /** The caller's leg and the callee's. */
 export const BOTH_LEGS: readonly LegIndex[] = [0, 1];

@@ -5,7 +5,7 @@ import type { DiagnosisServices } from '../cdr/diagnosis/services.ts';
 import type { MediaServices } from '../media/services.ts';
 import type { LocationServices } from '../routing/location/services.ts';
 import type { RoutingServices } from '../routing/services.ts';
-import type { HealthServices } from '../routing/health/services.ts';
+import type { HealthServices } from '../routing/paths/services.ts';
 import type { TransactionsServices } from '../transactions/services.ts';
 import type { TransportServices } from '../transport/services.ts';
 import type { CallsServices } from './services.ts';

@@ -1,8 +1,8 @@
 import { formatHostPort } from '../../common/host-port.ts';
 import { SECOND_MS } from '../../common/time-units.ts';
-import { firstCallerOf } from '../../dialog/either-leg.ts';
-import type { DialogRecord, LegIndex } from '../../dialog/record.ts';
-import { publicPartOf, randomPartOf } from '../../dialog/token.ts';
+import { firstCallerOf } from '../../dialog/record/either-leg.ts';
+import type { DialogRecord, LegIndex } from '../../dialog/record/record.ts';
+import { publicPartOf, randomPartOf } from '../../dialog/addresses/token.ts';
 import { CallSelector, dialledIn, SELECTOR_KEYS, type CallFacts } from '../base/call-selector.ts';
 import { readListQuery } from '../base/list-query.ts';
 

@@ -1,4 +1,4 @@
-import { isBusy } from '../../dialog/open-request.ts';
+import { isBusy } from '../../dialog/record/open-request.ts';
 import { ENTER } from '../base/edit-key.ts';
 import type { Call } from './call.ts';
 

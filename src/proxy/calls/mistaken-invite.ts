@@ -1,9 +1,9 @@
-import { buildCancel } from '../../dialog/cancel.ts';
-import type { EditableRecord } from '../../dialog/record.ts';
+import { buildCancel } from '../../dialog/messages/cancel.ts';
+import type { EditableRecord } from '../../dialog/record/record.ts';
 import type { TimingWheel } from '../../runtime/timing-wheel.ts';
 import { flat, parseMessage, SipMessage, type HeaderLine } from '../../sip/index.ts';
 import type { Flow } from '../transport/flow.ts';
-import type { DialogChecks } from './dialog-checks.ts';
+import type { DialogChecks } from './liveness/dialog-checks.ts';
 import type { OwnRequest, OwnRequests, OwnRequestUser } from './own-requests.ts';
 
 /**

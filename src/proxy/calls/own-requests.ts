@@ -1,16 +1,16 @@
 // Writes and sends the requests that the pod originates within a dialog: re-INVITEs, UPDATEs, ACKs, BYEs and checks. It
 // finds the path to the endpoint, and works out the credentials for challenges.
 
-import { takeCSeq } from '../../dialog/epoch-cseq.ts';
-import { viaOver, type Hop } from '../../dialog/hop.ts';
-import { buildLegRequest } from '../../dialog/local-request.ts';
+import { takeCSeq } from '../../dialog/messages/epoch-cseq.ts';
+import { viaOver, type Hop } from '../../dialog/addresses/hop.ts';
+import { buildLegRequest } from '../../dialog/messages/local-request.ts';
 import {
   otherLeg,
   type DialogRecord,
   type EditableRecord,
   type Leg,
   type LegIndex,
-} from '../../dialog/record.ts';
+} from '../../dialog/record/record.ts';
 import { H, type HeaderLine, type SipMessage } from '../../sip/index.ts';
 import { editableOf, type Dialog } from '../base/edit-key.ts';
 import type { Credentials } from '../routing/targets/credentials.ts';
@@ -20,8 +20,8 @@ import type { Transactions } from '../transactions/transactions.ts';
 import { flowTo, type Flow, type Send } from '../transport/flow.ts';
 import type { KnownTargets } from '../transport/known-targets.ts';
 import type { Listeners } from '../transport/listeners.ts';
-import { withChangedLeg } from './invented-dialog.ts';
-import { OutgoingInvite, TIMER_C_MS } from './outgoing-invite.ts';
+import { withChangedLeg } from './liveness/invented-dialog.ts';
+import { OutgoingInvite, TIMER_C_MS } from './ringing/outgoing-invite.ts';
 import {
   OwedByes,
   refusesBye,
@@ -29,7 +29,7 @@ import {
   type ByeOutcome,
   type EndedDialog,
   type OwedByesParts,
-} from './owed-byes.ts';
+} from './ending/owed-byes.ts';
 import { allowingTransfers } from './transferred-calls.ts';
 
 /** How often a BYE is repeated with credentials. */

@@ -1,4 +1,4 @@
-import type { DialogRecord, LegIndex, PeerAddress } from '../../dialog/record.ts';
+import type { DialogRecord, LegIndex, PeerAddress } from '../../dialog/record/record.ts';
 import { Pacing, type Paced } from '../../policy/rehoming/index.ts';
 import type { TimerEntry } from '../../runtime/timing-wheel.ts';
 import type { LiveConfig } from '../base/live-config.ts';

@@ -1,4 +1,4 @@
-import { withoutOwnHeaders } from '../../dialog/own-headers.ts';
+import { withoutOwnHeaders } from '../../dialog/messages/own-headers.ts';
 import type { ProxyConfig } from '../../schema/config/proxy-config.ts';
 import {
   H,

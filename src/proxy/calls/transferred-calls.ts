@@ -1,11 +1,11 @@
 import { BoundedMap } from '../../common/bounded-map.ts';
-import { withTransfersAllowed } from '../../dialog/allow.ts';
-import type { LegIndex } from '../../dialog/record.ts';
+import { withTransfersAllowed } from '../../dialog/messages/allow.ts';
+import type { LegIndex } from '../../dialog/record/record.ts';
 import type { SipMessage } from '../../sip/index.ts';
 import type { Runtime } from '../base/runtime.ts';
 import type { KnownTargets } from '../transport/known-targets.ts';
 import type { Call } from './call.ts';
-import { TIMER_C_MS } from './outgoing-invite.ts';
+import { TIMER_C_MS } from './ringing/outgoing-invite.ts';
 
 /** Maximum memory for calls that have ended, in bytes. */
 const MAX_BYTES = 8 * 1024 * 1024;

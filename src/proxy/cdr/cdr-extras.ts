@@ -1,8 +1,8 @@
 import { flat } from '../../common/flat.ts';
-import { hasOpenAttempt } from '../../dialog/billing.ts';
-import { maskSecrets } from '../../dialog/mask-secrets.ts';
-import type { DialogRecord } from '../../dialog/record.ts';
-import type { KeptHeader } from '../../dialog/transfer-record.ts';
+import { hasOpenAttempt } from '../../dialog/record/billing.ts';
+import { maskSecrets } from '../../dialog/privacy/mask-secrets.ts';
+import type { DialogRecord } from '../../dialog/record/record.ts';
+import type { KeptHeader } from '../../dialog/record/transfer-record.ts';
 import type { Cdr } from '../../schema/reports/cdr.ts';
 import type { SipMessage } from '../../sip/index.ts';
 import { textOf, unmaskedTextOf } from './cdr-text.ts';

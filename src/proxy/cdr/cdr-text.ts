@@ -1,4 +1,4 @@
-import { maskSecrets } from '../../dialog/mask-secrets.ts';
+import { maskSecrets } from '../../dialog/privacy/mask-secrets.ts';
 import { splitList, uriBracket, uriOf } from '../../sip/index.ts';
 
 /** Longer strings from endpoints are cut off. */

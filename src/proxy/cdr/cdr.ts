@@ -3,10 +3,10 @@
 import { formatHostPort } from '../../common/host-port.ts';
 import { printableJson } from '../../common/printable.ts';
 import { DAY_MS } from '../../common/time-units.ts';
-import { firstCallerOf } from '../../dialog/either-leg.ts';
-import type { CallNumbers, DialogRecord, Leg, LegIndex } from '../../dialog/record.ts';
-import { publicPartOf } from '../../dialog/token.ts';
-import type { KeptHeader } from '../../dialog/transfer-record.ts';
+import { firstCallerOf } from '../../dialog/record/either-leg.ts';
+import type { CallNumbers, DialogRecord, Leg, LegIndex } from '../../dialog/record/record.ts';
+import { publicPartOf } from '../../dialog/addresses/token.ts';
+import type { KeptHeader } from '../../dialog/record/transfer-record.ts';
 import type { Cdr, CdrCause } from '../../schema/reports/cdr.ts';
 import { podNameOf } from '../../schema/base/member-id.ts';
 import {

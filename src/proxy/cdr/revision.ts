@@ -1,4 +1,4 @@
-import type { DialogRecord } from '../../dialog/record.ts';
+import type { DialogRecord } from '../../dialog/record/record.ts';
 
 /**
  * The revisions of a CDR. A higher one means that its pod knew more about the call. So pods that cannot reach each

@@ -1,7 +1,7 @@
 import { hostPortKey, splitHostPort } from '../../common/host-port.ts';
 import { scopeOf } from '../../common/ip-address.ts';
-import type { EditableRecord } from '../../dialog/record.ts';
-import { tokenOfUri } from '../../dialog/token.ts';
+import type { EditableRecord } from '../../dialog/record/record.ts';
+import { tokenOfUri } from '../../dialog/addresses/token.ts';
 import type { TimingWheel } from '../../runtime/timing-wheel.ts';
 import { uriPort, withHostPort, type SipUri } from '../../sip/index.ts';
 import type { TokenKeys } from '../base/keys.ts';

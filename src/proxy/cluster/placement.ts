@@ -1,7 +1,7 @@
 // Decides which pod and shard take a new call. A call stays at the pod that receives it, unless that pod has no shard
 // of the call's group, is being drained, or has only shards of another site.
 
-import { shardHash } from '../../dialog/token.ts';
+import { shardHash } from '../../dialog/addresses/token.ts';
 import type { Owner } from '../../mesh/protocol/index.ts';
 import type { Runtime } from '../base/runtime.ts';
 import type { MeshView } from './mesh-view.ts';

@@ -1,5 +1,5 @@
-import type { DialogRecord } from '../../dialog/record.ts';
-import type { RelayAddress } from '../../dialog/relay-address.ts';
+import type { DialogRecord } from '../../dialog/record/record.ts';
+import type { RelayAddress } from '../../dialog/record/relay-address.ts';
 import type { TimingWheel } from '../../runtime/timing-wheel.ts';
 import type { MediaQuality } from './engines/media-quality.ts';
 import { QuestionQueue } from './question-queue.ts';

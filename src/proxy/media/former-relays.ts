@@ -1,7 +1,7 @@
 import type { TimingWheel } from '../../runtime/timing-wheel.ts';
 import type { MeshView } from '../cluster/mesh-view.ts';
 import type { MediaCall, MediaSessions } from './media-sessions.ts';
-import type { RelayAddress } from '../../dialog/relay-address.ts';
+import type { RelayAddress } from '../../dialog/record/relay-address.ts';
 
 /** How long a former relay keeps the session after the endpoints have answered, in ms, for media that is still on its way there. */
 export const FORMER_MS = 5_000;

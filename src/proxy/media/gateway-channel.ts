@@ -4,7 +4,7 @@ import type { PodMessage } from '../cluster/pod-message.ts';
 import { Questions, type Question } from '../cluster/questions.ts';
 import type { SiteReach } from '../cluster/reach/site-reach.ts';
 import type { RelayChannel, RelayProtocol, RelaySettled } from './engines/relay-channel.ts';
-import type { RelayAddress } from '../../dialog/relay-address.ts';
+import type { RelayAddress } from '../../dialog/record/relay-address.ts';
 
 type RelayCommand = Omit<PodMessage & { kind: 'relayCommand' }, 'kind'>;
 type RelayReply = PodMessage & { kind: 'relayReply' };

@@ -1,4 +1,4 @@
-import type { DialogRecord } from '../../dialog/record.ts';
+import type { DialogRecord } from '../../dialog/record/record.ts';
 import type { Packets } from '../../schema/reports/packets.ts';
 import type { SessionCommands } from './session-commands.ts';
 

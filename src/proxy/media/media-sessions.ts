@@ -3,9 +3,9 @@
 // fails or has lost the session, the call is marked with `hasLostMedia`, so that it gets a new session.
 
 import { sortedBy } from '../../common/order.ts';
-import { descriptionFor, fittedTo } from '../../dialog/continued-session.ts';
-import { descriptionRole, mayNegotiate } from '../../dialog/description-role.ts';
-import { otherLeg, type DialogRecord, type LegIndex, type MediaSession } from '../../dialog/record.ts';
+import { descriptionFor, fittedTo } from '../../dialog/sdp/continued-session.ts';
+import { descriptionRole, mayNegotiate } from '../../dialog/sdp/description-role.ts';
+import { otherLeg, type DialogRecord, type LegIndex, type MediaSession } from '../../dialog/record/record.ts';
 import {
   asAnswer,
   flat,
@@ -19,7 +19,7 @@ import { EDIT } from '../base/edit-key.ts';
 import type { Runtime } from '../base/runtime.ts';
 import type { MediaQuality } from './engines/media-quality.ts';
 import type { Description } from './engines/relay-engine.ts';
-import { relayOf, type RelayAddress } from '../../dialog/relay-address.ts';
+import { relayOf, type RelayAddress } from '../../dialog/record/relay-address.ts';
 import { RelayAttempts, type Attempt, type RelayedCall } from './relay-attempts.ts';
 import { nameOfRelay } from './relay-client.ts';
 import {

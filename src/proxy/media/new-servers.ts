@@ -1,20 +1,20 @@
-import { descriptionFor, fittedTo, sessionToContinue } from '../../dialog/continued-session.ts';
-import { replacementAt } from '../../dialog/either-leg.ts';
-import { asWantedBy } from '../../dialog/holds.ts';
+import { descriptionFor, fittedTo, sessionToContinue } from '../../dialog/sdp/continued-session.ts';
+import { replacementAt } from '../../dialog/record/either-leg.ts';
+import { asWantedBy } from '../../dialog/sdp/holds.ts';
 import {
   otherLeg,
   type DialogRecord,
   type Leg,
   type LegIndex,
   type MediaSession,
-} from '../../dialog/record.ts';
-import { isUsableAnswer, offerForNewServer } from '../../dialog/server-offer.ts';
+} from '../../dialog/record/record.ts';
+import { isUsableAnswer, offerForNewServer } from '../../dialog/sdp/server-offer.ts';
 import { asOffer, flat, isSentAlike, withAudioFormats } from '../../sip/index.ts';
 import { EDIT } from '../base/edit-key.ts';
 import type { Place } from '../cluster/reach/site-reach.ts';
 import type { Description } from './engines/relay-engine.ts';
 import type { MediaCall, MediaSessions } from './media-sessions.ts';
-import { relayOf } from '../../dialog/relay-address.ts';
+import { relayOf } from '../../dialog/record/relay-address.ts';
 import type { MediaRelays } from './relays.ts';
 
 /** The session descriptions of the leg to a new server. The other endpoint needs an offer if `sdpReceived` is not what it has got last. */

@@ -1,8 +1,8 @@
-import type { DialogRecord } from '../../dialog/record.ts';
+import type { DialogRecord } from '../../dialog/record/record.ts';
 import type { RecordHolder } from '../base/edit-key.ts';
 import type { Outbox } from '../transactions/outbox.ts';
 import type { Description } from './engines/relay-engine.ts';
-import type { RelayAddress } from '../../dialog/relay-address.ts';
+import type { RelayAddress } from '../../dialog/record/relay-address.ts';
 import type { SessionCommands } from './session-commands.ts';
 
 /** A call whose messages can be held. */

@@ -1,6 +1,6 @@
 import { formatHostPort, MAX_PORT } from '../../common/host-port.ts';
 import { isIPv6 } from '../../common/ip-address.ts';
-import type { PeerAddress } from '../../dialog/record.ts';
+import type { PeerAddress } from '../../dialog/record/record.ts';
 import type { FindAddresses } from '../../runtime/address-lookup.ts';
 import type { TimerEntry } from '../../runtime/timing-wheel.ts';
 import type { Runtime } from '../base/runtime.ts';

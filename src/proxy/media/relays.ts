@@ -2,7 +2,7 @@
 // config is "retired": it is still pinged, and keeps its calls until they have moved or ended.
 
 import { fnv1a } from '../../common/fnv.ts';
-import type { DialogRecord, MediaSession, PeerAddress } from '../../dialog/record.ts';
+import type { DialogRecord, MediaSession, PeerAddress } from '../../dialog/record/record.ts';
 import type { RelayReport } from '../../schema/reports/pod-report.ts';
 import { withSite, type RelayEngineName, type TargetConfig } from '../../schema/config/proxy-config.ts';
 import { ABROAD, distanceOf, nearestFirst } from '../../policy/sites/distance.ts';
@@ -17,7 +17,7 @@ import type { RelayChannel } from './engines/relay-channel.ts';
 import type { RelayEngine } from './engines/relay-engine.ts';
 import { Rtpengine } from './engines/rtpengine.ts';
 import { RtpProxy } from './engines/rtpproxy.ts';
-import { relayOf, type RelayAddress } from '../../dialog/relay-address.ts';
+import { relayOf, type RelayAddress } from '../../dialog/record/relay-address.ts';
 import { nameOfRelay } from './relay-client.ts';
 import { RelayNames, type ListedRelay } from './relay-names.ts';
 import type { RemoteRelays } from './remote-relays.ts';

@@ -4,7 +4,7 @@ import type { MeshView } from '../cluster/mesh-view.ts';
 import type { PodMessenger } from '../cluster/pod-messenger.ts';
 import type { RelayNote } from '../cluster/pod-message.ts';
 import type { SiteReach } from '../cluster/reach/site-reach.ts';
-import type { RelayAddress } from '../../dialog/relay-address.ts';
+import type { RelayAddress } from '../../dialog/record/relay-address.ts';
 
 /** Unchanged notes are sent again after this many rounds of pings. */
 const REPEAT_ROUNDS = 4;

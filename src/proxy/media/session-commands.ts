@@ -1,9 +1,9 @@
 import { isDeepStrictEqual } from 'node:util';
 import { BoundedMap } from '../../common/bounded-map.ts';
 import { fnv1a } from '../../common/fnv.ts';
-import { hasNewEndpoint } from '../../dialog/continued-session.ts';
-import { otherLeg, type DialogRecord, type LegIndex } from '../../dialog/record.ts';
-import { publicPartOf } from '../../dialog/token.ts';
+import { hasNewEndpoint } from '../../dialog/sdp/continued-session.ts';
+import { otherLeg, type DialogRecord, type LegIndex } from '../../dialog/record/record.ts';
+import { publicPartOf } from '../../dialog/addresses/token.ts';
 import type { TimingWheel } from '../../runtime/timing-wheel.ts';
 import { mediaFamilyOf, type KeyPress } from '../../sip/index.ts';
 import type { LimitReports } from '../base/limit-reports.ts';
@@ -18,7 +18,7 @@ import type {
   RelaySounds,
   RelaySide,
 } from './engines/relay-engine.ts';
-import { relayOf, type RelayAddress } from '../../dialog/relay-address.ts';
+import { relayOf, type RelayAddress } from '../../dialog/record/relay-address.ts';
 import { nameOfRelay } from './relay-client.ts';
 import type { MediaRelays } from './relays.ts';
 

@@ -1,7 +1,7 @@
 import { sortedBy } from '../../common/order.ts';
 import { isSecure } from '../../common/transport.ts';
-import type { CalleeStart } from '../../dialog/call-start.ts';
-import { rewriteUri } from '../../dialog/rewrite.ts';
+import type { CalleeStart } from '../../dialog/record/call-start.ts';
+import { rewriteUri } from '../../dialog/rewriting/rewrite.ts';
 import { DIALLED_ACCOUNT } from '../../schema/config/account-settings.ts';
 import { asRequestUri, isSips, parseUri, uriPort, withUser, type SipMessage } from '../../sip/index.ts';
 import { numberKey } from '../base/accounts/account-numbers.ts';

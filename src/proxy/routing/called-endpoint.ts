@@ -1,7 +1,7 @@
-import { replacementAt, rewritesTo } from '../../dialog/either-leg.ts';
-import { otherLeg, type DialogRecord, type LegIndex } from '../../dialog/record.ts';
-import { rewriteUri } from '../../dialog/rewrite.ts';
-import { decodeRecord } from '../../dialog/snapshot.ts';
+import { replacementAt, rewritesTo } from '../../dialog/record/either-leg.ts';
+import { otherLeg, type DialogRecord, type LegIndex } from '../../dialog/record/record.ts';
+import { rewriteUri } from '../../dialog/rewriting/rewrite.ts';
+import { decodeRecord } from '../../dialog/record/snapshot.ts';
 import { parseUri, uriOf, withUser } from '../../sip/index.ts';
 import { uriAtEndpoint } from './request-uris.ts';
 

@@ -3,11 +3,11 @@
 
 import { sortedBy } from '../../common/order.ts';
 import { isSecure } from '../../common/transport.ts';
-import type { CalleeStart } from '../../dialog/call-start.ts';
-import { rewritesTo, withOwnLegs } from '../../dialog/either-leg.ts';
-import type { DialogRecord, LegIndex, PeerAddress } from '../../dialog/record.ts';
-import { findReplaced } from '../../dialog/replaces.ts';
-import { rewriteUri, unrewritablePart, type Rewrite } from '../../dialog/rewrite.ts';
+import type { CalleeStart } from '../../dialog/record/call-start.ts';
+import { rewritesTo, withOwnLegs } from '../../dialog/record/either-leg.ts';
+import type { DialogRecord, LegIndex, PeerAddress } from '../../dialog/record/record.ts';
+import { findReplaced } from '../../dialog/messages/replaces.ts';
+import { rewriteUri, unrewritablePart, type Rewrite } from '../../dialog/rewriting/rewrite.ts';
 import { isReferred } from '../../policy/replacement/referred-headers.ts';
 import { H, isSips, type SipMessage, type SipUri } from '../../sip/index.ts';
 import type { Binding } from './location/binding.ts';

@@ -1,9 +1,9 @@
 // A Refer-To, or the Contact of a redirect, makes its recipient dial. So the blocks of its sender's listener apply to it.
 
 import { isSameNumber, MIN_PUBLIC_DIGITS, parsePhoneNumber } from '../../common/phone-number.ts';
-import type { LegStart } from '../../dialog/call-start.ts';
-import { namesOtherAgents } from '../../dialog/forward-response.ts';
-import { tokenOfUri } from '../../dialog/token.ts';
+import type { LegStart } from '../../dialog/record/call-start.ts';
+import { namesOtherAgents } from '../../dialog/messages/forward-response.ts';
+import { tokenOfUri } from '../../dialog/addresses/token.ts';
 import { inviteFor } from '../../policy/replacement/referral.ts';
 import { H, MessageEdit, parseMessage, parseNameAddr, parseUri, SipMessage, uriOf } from '../../sip/index.ts';
 import type { Decisions } from '../base/decisions.ts';

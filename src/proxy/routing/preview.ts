@@ -2,9 +2,9 @@
 // rewriting, with stand-ins for DNS, the health of servers and their load.
 
 import { isIP } from 'node:net';
-import { startCall } from '../../dialog/call-start.ts';
-import { forwardInvite } from '../../dialog/forward-request.ts';
-import { unrewritablePart } from '../../dialog/rewrite.ts';
+import { startCall } from '../../dialog/record/call-start.ts';
+import { forwardInvite } from '../../dialog/messages/forward-request.ts';
+import { unrewritablePart } from '../../dialog/rewriting/rewrite.ts';
 import { NetworkList } from '../../runtime/network-list.ts';
 import {
   sitedTargets,

@@ -1,6 +1,6 @@
 import { flat } from '../../common/flat.ts';
 import { defaultPort, isSecure } from '../../common/transport.ts';
-import { contextsIn, withClearNumber } from '../../dialog/uri-number.ts';
+import { contextsIn, withClearNumber } from '../../dialog/addresses/uri-number.ts';
 import {
   asRequestUri,
   H,

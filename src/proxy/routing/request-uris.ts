@@ -1,5 +1,5 @@
-import { withoutReach } from '../../dialog/endpoint-parameters.ts';
-import { tokenOfUri } from '../../dialog/token.ts';
+import { withoutReach } from '../../dialog/addresses/endpoint-parameters.ts';
+import { tokenOfUri } from '../../dialog/addresses/token.ts';
 import {
   parseUri,
   uriParamName,

@@ -1,6 +1,6 @@
 import type { Transport } from '../../common/transport.ts';
-import { buildCancel } from '../../dialog/cancel.ts';
-import { viaOver } from '../../dialog/hop.ts';
+import { buildCancel } from '../../dialog/messages/cancel.ts';
+import { viaOver } from '../../dialog/addresses/hop.ts';
 import { buildAck, H, parseMessage, sdpOf, SipMessage } from '../../sip/index.ts';
 import type { Evidence } from '../transport/path.ts';
 

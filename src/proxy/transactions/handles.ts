@@ -1,4 +1,4 @@
-import type { Leg } from '../../dialog/record.ts';
+import type { Leg } from '../../dialog/record/record.ts';
 import type { ClientTransaction, ServerTransaction, SipMessage } from '../../sip/index.ts';
 import type { Flow } from '../transport/flow.ts';
 import type { Path } from '../transport/path.ts';

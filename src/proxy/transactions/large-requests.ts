@@ -1,8 +1,8 @@
-import { viaOver } from '../../dialog/hop.ts';
+import { viaOver } from '../../dialog/addresses/hop.ts';
 import { parseMessage, SipMessage } from '../../sip/index.ts';
 import { RecentIds } from '../base/recent-ids.ts';
 import type { Runtime } from '../base/runtime.ts';
-import type { Gateways } from '../cluster/reach/gateways.ts';
+import type { GatewayPods } from '../cluster/reach/gateway-pods.ts';
 import type { Flow, Send } from '../transport/flow.ts';
 import type { KnownTargets } from '../transport/known-targets.ts';
 import type { Listeners } from '../transport/listeners.ts';
@@ -20,7 +20,7 @@ const MAX_INVITES = 5_000;
 
 export interface LargeRequestsParts {
   readonly connections: SipConnections;
-  readonly gateways: Gateways;
+  readonly gateways: GatewayPods;
   readonly knownTargets: KnownTargets;
   readonly listeners: Listeners;
   readonly runtime: Runtime;

@@ -8,7 +8,7 @@
  * Example: a DTMF digit goes to pod B, which has the phone's flow, and B stalls. The phone then sends a request to this pod, which gives the
  * leg another flow. The next digit waits until the first one is answered, or has taken the new flow, too.
  */
-import type { Leg } from '../../dialog/record.ts';
+import type { Leg } from '../../dialog/record/record.ts';
 import type { TimerEntry, TimingWheel } from '../../runtime/timing-wheel.ts';
 import type { Flow } from '../transport/flow.ts';
 import { pathKey } from '../transport/path.ts';

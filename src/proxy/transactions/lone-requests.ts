@@ -1,5 +1,5 @@
 import { BoundedMap } from '../../common/bounded-map.ts';
-import { viaOver } from '../../dialog/hop.ts';
+import { viaOver } from '../../dialog/addresses/hop.ts';
 import { RepeatedTask } from '../../runtime/repeated-task.ts';
 import { clientKey, parseMessage, SipMessage } from '../../sip/index.ts';
 import type { Runtime } from '../base/runtime.ts';

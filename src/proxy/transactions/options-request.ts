@@ -1,6 +1,6 @@
-import { ALLOW } from '../../dialog/allow.ts';
-import { transportParameter, viaOf, type Hop } from '../../dialog/hop.ts';
-import { MAX_FORWARDS } from '../../dialog/max-forwards.ts';
+import { ALLOW } from '../../dialog/messages/allow.ts';
+import { transportParameter, viaOf, type Hop } from '../../dialog/addresses/hop.ts';
+import { MAX_FORWARDS } from '../../dialog/messages/max-forwards.ts';
 import { buildRequest, H } from '../../sip/index.ts';
 import type { RandomSource } from '../base/runtime.ts';
 

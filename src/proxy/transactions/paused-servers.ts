@@ -1,5 +1,5 @@
 import { formatHostPort } from '../../common/host-port.ts';
-import type { PeerAddress } from '../../dialog/record.ts';
+import type { PeerAddress } from '../../dialog/record/record.ts';
 import type { TimerEntry } from '../../runtime/timing-wheel.ts';
 import { H, parseDeltaSeconds, type SipMessage } from '../../sip/index.ts';
 import type { Runtime } from '../base/runtime.ts';

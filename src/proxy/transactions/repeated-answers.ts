@@ -1,8 +1,8 @@
 import { BoundedMap } from '../../common/bounded-map.ts';
 import { isSecure } from '../../common/transport.ts';
-import { viaOver } from '../../dialog/hop.ts';
-import type { DialogId } from '../../dialog/in-dialog-check.ts';
-import type { Leg, PeerAddress } from '../../dialog/record.ts';
+import { viaOver } from '../../dialog/addresses/hop.ts';
+import type { DialogId } from '../../dialog/messages/in-dialog-check.ts';
+import type { Leg, PeerAddress } from '../../dialog/record/record.ts';
 import { flat, parseMessage, SipMessage } from '../../sip/index.ts';
 import type { Flow, Send } from '../transport/flow.ts';
 import { SENDER_TIMEOUT_MS } from './handles.ts';

@@ -1,5 +1,5 @@
 import type { TransientMap } from '../../common/transient-map.ts';
-import type { Leg } from '../../dialog/record.ts';
+import type { Leg } from '../../dialog/record/record.ts';
 import type { TimerEntry } from '../../runtime/timing-wheel.ts';
 import type { SipMessage, TimerName } from '../../sip/index.ts';
 import type { Flow } from '../transport/flow.ts';

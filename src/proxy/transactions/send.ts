@@ -1,8 +1,12 @@
-import { GATEWAY_HOST, withGatewayContact, withWriterAddress } from '../../dialog/gateway-address.ts';
-import type { LegHop } from '../../dialog/hop.ts';
+import {
+  GATEWAY_HOST,
+  withGatewayContact,
+  withWriterAddress,
+} from '../../dialog/addresses/gateway-address.ts';
+import type { LegHop } from '../../dialog/addresses/hop.ts';
 import { parseMessage, SipMessage } from '../../sip/index.ts';
 import type { Runtime } from '../base/runtime.ts';
-import type { Gateways } from '../cluster/reach/gateways.ts';
+import type { GatewayPods } from '../cluster/reach/gateway-pods.ts';
 import type { LocalGateways } from '../cluster/reach/local-gateways.ts';
 import type { MeshView } from '../cluster/mesh-view.ts';
 import type { PodMessenger } from '../cluster/pod-messenger.ts';
@@ -14,7 +18,7 @@ import { isBound } from '../transport/path.ts';
 import type { Wire } from '../transport/wire.ts';
 
 export interface SendParts {
-  readonly gateways: Gateways;
+  readonly gateways: GatewayPods;
   readonly listeners: Listeners;
   readonly localGateways: LocalGateways;
   readonly mesh: MeshView;

@@ -3,7 +3,7 @@
 // this one.
 
 import { TransientMap } from '../../common/transient-map.ts';
-import { viaOver } from '../../dialog/hop.ts';
+import { viaOver } from '../../dialog/addresses/hop.ts';
 import {
   cancelKey,
   clientKey,

@@ -1,9 +1,9 @@
 import { isIP } from 'node:net';
 import { isPrivateAddress, plainAddress, subscriberOf } from '../../common/ip-address.ts';
 import { SIP_PORT, type Transport } from '../../common/transport.ts';
-import type { RequestSource } from '../../dialog/apply.ts';
-import type { LegStart } from '../../dialog/call-start.ts';
-import type { Leg } from '../../dialog/record.ts';
+import type { RequestSource } from '../../dialog/record/apply.ts';
+import type { LegStart } from '../../dialog/record/call-start.ts';
+import type { Leg } from '../../dialog/record/record.ts';
 import type { Reach } from '../../schema/config/proxy-config.ts';
 import { isGroupAddress, parseMessage, SipMessage, type Via } from '../../sip/index.ts';
 

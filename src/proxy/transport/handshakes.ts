@@ -5,7 +5,7 @@ import type { Socket } from 'node:net';
 import type { WebSocket } from 'ws';
 import { TokenBucket } from '../../common/token-bucket.ts';
 import type { StreamTransport, Transport } from '../../common/transport.ts';
-import type { PeerAddress } from '../../dialog/record.ts';
+import type { PeerAddress } from '../../dialog/record/record.ts';
 import { endsOf } from '../../runtime/connections.ts';
 import { NetworkList } from '../../runtime/network-list.ts';
 import type { ListenerConfig } from '../../schema/config/proxy-config.ts';

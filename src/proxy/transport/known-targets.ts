@@ -2,7 +2,7 @@ import { byName } from '../../common/by-name.ts';
 import { canonicalHost, plainAddress } from '../../common/ip-address.ts';
 import { SetMap } from '../../common/set-map.ts';
 import { defaultPort, type Transport } from '../../common/transport.ts';
-import type { PeerAddress } from '../../dialog/record.ts';
+import type { PeerAddress } from '../../dialog/record/record.ts';
 import { isReferred } from '../../policy/replacement/referred-headers.ts';
 import { DIALLED_ACCOUNT } from '../../schema/config/account-settings.ts';
 import {

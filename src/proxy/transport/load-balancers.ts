@@ -1,5 +1,5 @@
 import type { Socket } from 'node:net';
-import type { PeerAddress } from '../../dialog/record.ts';
+import type { PeerAddress } from '../../dialog/record/record.ts';
 import { NetworkList } from '../../runtime/network-list.ts';
 import { MessageDeadline } from './message-deadline.ts';
 import { beginsProxyHeader, parseProxyHeader } from './proxy-header.ts';

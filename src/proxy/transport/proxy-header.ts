@@ -1,6 +1,6 @@
 import { MAX_PORT } from '../../common/host-port.ts';
 import { canonicalHost, isIPv4, isIPv6 } from '../../common/ip-address.ts';
-import type { PeerAddress } from '../../dialog/record.ts';
+import type { PeerAddress } from '../../dialog/record/record.ts';
 
 // The PROXY protocol of HAProxy (doc/proxy-protocol.txt): §2.1 is version 1, a line of text, and §2.2 the binary version 2.
 

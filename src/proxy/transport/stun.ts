@@ -1,6 +1,6 @@
 import { addressBytes, twoBytes } from '../../common/address-bytes.ts';
 import { plainAddress } from '../../common/ip-address.ts';
-import type { PeerAddress } from '../../dialog/record.ts';
+import type { PeerAddress } from '../../dialog/record/record.ts';
 
 /** RFC 5389 §6, §15.2. */
 const BINDING_REQUEST = '\x00\x01';

@@ -5,7 +5,7 @@ import type { WebSocket } from 'ws';
 import { connect as connectTls, type TLSSocket } from 'node:tls';
 import { connect, createServer, isIPv6, type Server, type Socket } from 'node:net';
 import { isSecure, isWebSocket } from '../../common/transport.ts';
-import type { PeerAddress } from '../../dialog/record.ts';
+import type { PeerAddress } from '../../dialog/record/record.ts';
 import { listenAt } from '../../runtime/listen.ts';
 import { parseMessage, SipMessage } from '../../sip/index.ts';
 import { ConnectionAliases } from './connection-aliases.ts';

@@ -12,7 +12,7 @@ import { judge, type CdrSummary, type Violation } from './judge.ts';
 import { SimDns } from './sim-dns.ts';
 import { SimProxy, type SimProxyParts } from './sim-proxy.ts';
 import { addressOf, PBX, PHONES, podAt, SERVICE, SipNetwork } from './sip-network.ts';
-import { firstCallerOf } from '../../../src/dialog/either-leg.ts';
+import { firstCallerOf } from '../../../src/dialog/record/either-leg.ts';
 
 /** A drain polls at this interval. It waits for promises, which settle only between two steps. */
 const STEP_MS = 50;

@@ -1,6 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
 import { ReachReports } from '../../../src/proxy/admin/reach-reports.ts';
-import { publicPartOf } from '../../../src/dialog/token.ts';
+import { publicPartOf } from '../../../src/dialog/addresses/token.ts';
 import { writeResponse } from './endpoints/sip-text.ts';
 import { LASTING_FAILURES } from './lasting-failures.ts';
 import {

@@ -1,6 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
 import { meshProblems } from '../../../src/proxy/admin/problems/mesh-problems.ts';
-import { SURVEY_MS } from '../../../src/proxy/routing/health/surveys.ts';
+import { SURVEY_MS } from '../../../src/proxy/routing/paths/surveys.ts';
 import { CallWorld } from './call-world.ts';
 import { LASTING_FAILURES } from './lasting-failures.ts';
 import { SimService } from './sim-service.ts';

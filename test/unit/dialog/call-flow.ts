@@ -1,6 +1,6 @@
-import { startCall, type CallStart } from '../../../src/dialog/call-start.ts';
-import type { Hop } from '../../../src/dialog/hop.ts';
-import type { DialogRecord } from '../../../src/dialog/record.ts';
+import { startCall, type CallStart } from '../../../src/dialog/record/call-start.ts';
+import type { Hop } from '../../../src/dialog/addresses/hop.ts';
+import type { DialogRecord } from '../../../src/dialog/record/record.ts';
 import { parseMessage, SipMessage } from '../../../src/sip/index.ts';
 import { ANSWER, OFFER, SAMPLE_ID } from './sample-record.ts';
 

@@ -1,8 +1,16 @@
-import { applyRequest, applyResponse, type Applied } from '../../../src/dialog/apply.ts';
-import { confirmCallee, noteEarlyDialog, type EarlyDialogs } from '../../../src/dialog/early-dialogs.ts';
-import { forwardInvite, forwardRequest, type ForwardedRequest } from '../../../src/dialog/forward-request.ts';
-import { forwardResponse } from '../../../src/dialog/forward-response.ts';
-import { otherLeg, type DialogRecord, type LegIndex } from '../../../src/dialog/record.ts';
+import { applyRequest, applyResponse, type Applied } from '../../../src/dialog/record/apply.ts';
+import {
+  confirmCallee,
+  noteEarlyDialog,
+  type EarlyDialogs,
+} from '../../../src/dialog/record/early-dialogs.ts';
+import {
+  forwardInvite,
+  forwardRequest,
+  type ForwardedRequest,
+} from '../../../src/dialog/messages/forward-request.ts';
+import { forwardResponse } from '../../../src/dialog/messages/forward-response.ts';
+import { otherLeg, type DialogRecord, type LegIndex } from '../../../src/dialog/record/record.ts';
 import type { SipMessage } from '../../../src/sip/index.ts';
 import {
   CALLER_VIAS,

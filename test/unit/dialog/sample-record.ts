@@ -1,4 +1,4 @@
-import type { DialogRecord, Leg } from '../../../src/dialog/record.ts';
+import type { DialogRecord, Leg } from '../../../src/dialog/record/record.ts';
 
 export const OFFER =
   'v=0\r\no=alice 1 1 IN IP4 192.0.2.10\r\ns=-\r\nc=IN IP4 192.0.2.10\r\nt=0 0\r\nm=audio 4000 RTP/AVP 0\r\n';

@@ -1,5 +1,5 @@
-import type { DialogRecord } from '../../../src/dialog/record.ts';
-import { encodeRecord } from '../../../src/dialog/snapshot.ts';
+import type { DialogRecord } from '../../../src/dialog/record/record.ts';
+import { encodeRecord } from '../../../src/dialog/record/snapshot.ts';
 import type { MeshReport, Owner, ShardReport, TakenOver } from '../../../src/mesh/protocol/index.ts';
 import { Decisions } from '../../../src/proxy/base/decisions.ts';
 import { LiveConfig } from '../../../src/proxy/base/live-config.ts';
@@ -9,7 +9,7 @@ import type { Runtime } from '../../../src/proxy/base/runtime.ts';
 import { Sites } from '../../../src/proxy/base/sites.ts';
 import { CallTable } from '../../../src/proxy/calls/call-table.ts';
 import { ServerCalls } from '../../../src/proxy/calls/server-calls.ts';
-import { Gateways } from '../../../src/proxy/cluster/reach/gateways.ts';
+import { GatewayPods } from '../../../src/proxy/cluster/reach/gateway-pods.ts';
 import { LocalGateways } from '../../../src/proxy/cluster/reach/local-gateways.ts';
 import { MeshView, type ViewedMesh } from '../../../src/proxy/cluster/mesh-view.ts';
 import {
@@ -362,7 +362,7 @@ export function copyOfRecord(record: DialogRecord): RecordCopy {
 }
 
 /** The gateways of a pod in a cluster without sites. */
-export function withoutGateways(): Gateways {
+export function withoutGateways(): GatewayPods {
   const mesh = { pod: POD, alivePods: () => [], isAlive: () => false };
   const live = new LiveConfig(proxyConfig(), fakeRuntime({ nowMs: () => 0, after: () => undefined }));
   const registeredGateways = new RegisteredGateways({
@@ -371,7 +371,7 @@ export function withoutGateways(): Gateways {
     registered: { onNewHolder: () => undefined },
   });
   const parts = { leaving: new Set(), mesh, reach: loneReach(), registeredGateways, sites: new Sites(live) };
-  return new Gateways({ ...parts, localGateways: new LocalGateways(parts) });
+  return new GatewayPods({ ...parts, localGateways: new LocalGateways(parts) });
 }
 
 /** The table of a pod without neighbours. */

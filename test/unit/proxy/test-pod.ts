@@ -1,4 +1,4 @@
-import { otherLeg, type DialogRecord, type LegIndex } from '../../../src/dialog/record.ts';
+import { otherLeg, type DialogRecord, type LegIndex } from '../../../src/dialog/record/record.ts';
 import { TokenKeys } from '../../../src/proxy/base/keys.ts';
 import type { Runtime } from '../../../src/proxy/base/runtime.ts';
 import type { Call } from '../../../src/proxy/calls/call.ts';

@@ -1,6 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
 import { MAX_EPOCH, resetsOf } from '../../../src/common/epoch.ts';
-import { firstCSeq } from '../../../src/dialog/epoch-cseq.ts';
+import { firstCSeq } from '../../../src/dialog/messages/epoch-cseq.ts';
 import { settled } from './settled.ts';
 import type { SimulatedCluster } from './world.ts';
 

@@ -1,7 +1,7 @@
 import { splitHostPort } from '../../../common/host-port.ts';
 import { contactFault, type ContactReport } from '../../../schema/reports/contact-report.ts';
 import type { Core } from '../../calls/core.ts';
-import type { Holding } from '../../routing/health/floating-addresses.ts';
+import type { Holding } from '../../routing/paths/floating-addresses.ts';
 import type { Finding } from './problem-list.ts';
 
 type Parts = Pick<Core, 'floatingAddresses' | 'lastingContacts' | 'listeners' | 'live' | 'servers'>;

@@ -2,7 +2,7 @@ import { podNameOf } from '../../../schema/base/member-id.ts';
 import type { Level } from '../../../schema/reports/problem-kinds.ts';
 import type { Core } from '../../calls/core.ts';
 import type { ReachRow } from '../../cluster/reach/reach-table.ts';
-import { inabilityOf } from '../../routing/health/inability.ts';
+import { inabilityOf } from '../../routing/paths/inability.ts';
 import type { FailoverServices } from '../../failover/services.ts';
 import { atLevel, type Finding } from './problem-list.ts';
 

@@ -1,6 +1,6 @@
 import { fnv1a } from '../../../common/fnv.ts';
-import { maskForTrace } from '../../../dialog/mask-secrets.ts';
-import type { DialogRecord } from '../../../dialog/record.ts';
+import { maskForTrace } from '../../../dialog/privacy/mask-secrets.ts';
+import type { DialogRecord } from '../../../dialog/record/record.ts';
 import type {
   LegOutline,
   TracedDecision,

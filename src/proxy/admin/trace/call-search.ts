@@ -1,6 +1,6 @@
 import { fnv1a } from '../../../common/fnv.ts';
-import { firstCallerOf } from '../../../dialog/either-leg.ts';
-import type { DialogRecord } from '../../../dialog/record.ts';
+import { firstCallerOf } from '../../../dialog/record/either-leg.ts';
+import type { DialogRecord } from '../../../dialog/record/record.ts';
 import type { TraceMatch } from '../../../schema/reports/trace-report.ts';
 import { H, parseMessage, SipMessage } from '../../../sip/index.ts';
 import { dialledIn, type CallFacts } from '../../base/call-selector.ts';

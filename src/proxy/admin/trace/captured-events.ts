@@ -1,6 +1,6 @@
 import { BoundedMap } from '../../../common/bounded-map.ts';
-import { firstCallerOf } from '../../../dialog/either-leg.ts';
-import type { DialogRecord } from '../../../dialog/record.ts';
+import { firstCallerOf } from '../../../dialog/record/either-leg.ts';
+import type { DialogRecord } from '../../../dialog/record/record.ts';
 import type { DecisionCode } from '../../../schema/reports/trace-report.ts';
 import { callIdIn, flat, maskInput } from '../../../sip/index.ts';
 import type { DecidedRequest, DecisionTap } from '../../base/decisions.ts';

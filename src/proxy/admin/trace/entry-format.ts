@@ -1,6 +1,6 @@
 import type { Transport } from '../../../common/transport.ts';
-import { firstCallerOf } from '../../../dialog/either-leg.ts';
-import type { DialogRecord, Leg } from '../../../dialog/record.ts';
+import { firstCallerOf } from '../../../dialog/record/either-leg.ts';
+import type { DialogRecord, Leg } from '../../../dialog/record/record.ts';
 import type {
   CallOutline,
   DecisionCode,

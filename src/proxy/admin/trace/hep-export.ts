@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
-import type { PeerAddress } from '../../../dialog/record.ts';
+import type { PeerAddress } from '../../../dialog/record/record.ts';
 import type { HostNames } from '../../../runtime/address-lookup.ts';
 import { MEMORY_SHARES } from '../../../runtime/memory-shares.ts';
 import { podNameOf } from '../../../schema/base/member-id.ts';

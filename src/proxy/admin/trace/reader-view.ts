@@ -1,4 +1,4 @@
-import { maskTokens, replaceIdentifiers } from '../../../dialog/mask-secrets.ts';
+import { maskTokens, replaceIdentifiers } from '../../../dialog/privacy/mask-secrets.ts';
 import { masked, maskEncoded } from '../../../sip/index.ts';
 import type { TokenKeys } from '../../base/keys.ts';
 

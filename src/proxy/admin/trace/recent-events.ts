@@ -1,6 +1,6 @@
 import { fnv1a } from '../../../common/fnv.ts';
-import { firstCallerOf } from '../../../dialog/either-leg.ts';
-import type { DialogRecord } from '../../../dialog/record.ts';
+import { firstCallerOf } from '../../../dialog/record/either-leg.ts';
+import type { DialogRecord } from '../../../dialog/record/record.ts';
 import { diagnosisIn, spoilsCall } from '../../../schema/reports/diagnoses.ts';
 import type { DecisionCode } from '../../../schema/reports/trace-report.ts';
 import { callIdIn } from '../../../sip/index.ts';

@@ -1,4 +1,4 @@
-import { beginsSubscription } from '../../../dialog/subscription.ts';
+import { beginsSubscription } from '../../../dialog/record/subscription.ts';
 import { isReferred } from '../../../policy/replacement/referred-headers.ts';
 import type { ProxyConfig } from '../../../schema/config/proxy-config.ts';
 import type { SipMessage } from '../../../sip/index.ts';

@@ -1,6 +1,6 @@
-import { maxDurationOf, shortestLimit } from '../../../dialog/billing.ts';
-import type { CallTerms } from '../../../dialog/billing-record.ts';
-import type { DialogRecord } from '../../../dialog/record.ts';
+import { maxDurationOf, shortestLimit } from '../../../dialog/record/billing.ts';
+import type { CallTerms } from '../../../dialog/record/billing-record.ts';
+import type { DialogRecord } from '../../../dialog/record/record.ts';
 import type { ProxyConfig } from '../../../schema/config/proxy-config.ts';
 import type { Runtime } from '../../base/runtime.ts';
 import { termsOfRoute } from '../../routing/routes/call-terms.ts';

@@ -1,4 +1,4 @@
-import type { Leg, DialogRecord } from '../../../dialog/record.ts';
+import type { Leg, DialogRecord } from '../../../dialog/record/record.ts';
 import { RepeatedTask } from '../../../runtime/repeated-task.ts';
 import type { ProxyConfig } from '../../../schema/config/proxy-config.ts';
 import { limitKeyOf, type Accounts } from '../../base/accounts/accounts.ts';

@@ -1,6 +1,6 @@
-import { WITHHELD_USER } from '../../../dialog/hop.ts';
-import { otherLeg, type Leg } from '../../../dialog/record.ts';
-import { findReplaced } from '../../../dialog/replaces.ts';
+import { WITHHELD_USER } from '../../../dialog/addresses/hop.ts';
+import { otherLeg, type Leg } from '../../../dialog/record/record.ts';
+import { findReplaced } from '../../../dialog/messages/replaces.ts';
 import { H, MessageEdit, parseMessage, SipMessage } from '../../../sip/index.ts';
 import type { Binding } from '../../routing/location/binding.ts';
 import type { CalledEndpoint } from '../../routing/called-endpoint.ts';

@@ -1,12 +1,12 @@
-import { cseqOrder, legOfRequest } from '../../../dialog/in-dialog-check.ts';
-import type { LegIndex } from '../../../dialog/record.ts';
-import { isSkipped, skipAgain } from '../../../dialog/skipped-cseqs.ts';
+import { cseqOrder, legOfRequest } from '../../../dialog/messages/in-dialog-check.ts';
+import type { LegIndex } from '../../../dialog/record/record.ts';
+import { isSkipped, skipAgain } from '../../../dialog/messages/skipped-cseqs.ts';
 import { serverKey, type SipMessage } from '../../../sip/index.ts';
 import type { Runtime } from '../../base/runtime.ts';
 import type { Call } from '../../calls/call.ts';
 import type { CallWriter } from '../../calls/call-writer.ts';
-import type { OwedAnswers } from '../../calls/owed-answers.ts';
-import type { RequestClaims } from '../../calls/request-claims.ts';
+import type { OwedAnswers } from '../../calls/delivery/owed-answers.ts';
+import type { RequestClaims } from '../../calls/ringing/request-claims.ts';
 import type { MeshView } from '../../cluster/mesh-view.ts';
 import { entersDialog } from '../requests/enter-dialog.ts';
 import type { InDialogRequests } from '../requests/in-dialog.ts';

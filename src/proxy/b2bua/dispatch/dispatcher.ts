@@ -16,7 +16,7 @@
 // Example: a BYE reaches pod A, and its token names a shard of B. It is located at B, forwarded, and remembered in `ForwardedRequests`. B dies
 // without a response. `retryForwarded` locates the BYE again, and it is held, since the shard has no owner. A takes the shard over,
 // `retryHeld` gives the BYE a turn, and it is now located at a call of A.
-import type { DialogRecord } from '../../../dialog/record.ts';
+import type { DialogRecord } from '../../../dialog/record/record.ts';
 import type { FrameRange } from '../../../mesh/protocol/index.ts';
 import type { SipMessage } from '../../../sip/index.ts';
 import { reportFailure, type Runtime } from '../../base/runtime.ts';

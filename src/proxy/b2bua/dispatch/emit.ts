@@ -1,4 +1,4 @@
-import { withGatewayAddress } from '../../../dialog/gateway-address.ts';
+import { withGatewayAddress } from '../../../dialog/addresses/gateway-address.ts';
 import { parseMessage, SipMessage } from '../../../sip/index.ts';
 import { localFlow } from '../../cluster/pod-messenger.ts';
 import type { PodMessage } from '../../cluster/pod-message.ts';

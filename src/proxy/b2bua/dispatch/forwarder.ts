@@ -6,7 +6,7 @@ import type { FrameRange } from '../../../mesh/protocol/index.ts';
 import { buildResponse, clientKey, serverKey, type SipMessage } from '../../../sip/index.ts';
 import type { Runtime } from '../../base/runtime.ts';
 import { copyOf } from '../../calls/call-writer.ts';
-import type { RequestClaims } from '../../calls/request-claims.ts';
+import type { RequestClaims } from '../../calls/ringing/request-claims.ts';
 import type { ClusterAddresses } from '../../cluster/cluster-addresses.ts';
 import type { MeshView } from '../../cluster/mesh-view.ts';
 import type { PodMessenger } from '../../cluster/pod-messenger.ts';

@@ -1,4 +1,4 @@
-import { tokenOfUri } from '../../../dialog/token.ts';
+import { tokenOfUri } from '../../../dialog/addresses/token.ts';
 import { MemoryBudget } from '../../../runtime/memory-budget.ts';
 import type { SipMessage } from '../../../sip/index.ts';
 import { pendingLimit } from './pending-limit.ts';

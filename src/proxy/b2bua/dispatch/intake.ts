@@ -16,7 +16,7 @@ import { LoadControl, type Lane, type Queued } from '../admission/load-control.t
 import type { OverloadRefusals } from '../admission/overload-refusals.ts';
 import type { TransactionLimits } from '../admission/transaction-limits.ts';
 import { reportFailure, type Runtime } from '../../base/runtime.ts';
-import type { RequestClaims } from '../../calls/request-claims.ts';
+import type { RequestClaims } from '../../calls/ringing/request-claims.ts';
 import type { RemoteTransactions } from '../../cluster/remote-transactions.ts';
 import type { AwaitedPhones } from '../../routing/location/awaited-phones.ts';
 import type { RequestMarks } from '../requests/request-marks.ts';

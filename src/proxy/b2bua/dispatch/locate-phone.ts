@@ -2,8 +2,8 @@
 // request to a phone to the pod that has the phone's flow. If that flow is lost, the request waits for the phone to
 // register again.
 
-import { beginsSubscription } from '../../../dialog/subscription.ts';
-import type { ParsedToken } from '../../../dialog/token.ts';
+import { beginsSubscription } from '../../../dialog/record/subscription.ts';
+import type { ParsedToken } from '../../../dialog/addresses/token.ts';
 import { uriOf, type SipMessage } from '../../../sip/index.ts';
 import { permitPhone, type Permitted } from '../admission/permits.ts';
 import { accountKeyIn, type Accounts } from '../../base/accounts/accounts.ts';

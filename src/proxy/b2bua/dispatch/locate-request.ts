@@ -1,15 +1,15 @@
 // Decides for each request whom it belongs to: a transaction, a call on this pod, another pod, nobody yet, or a new
 // call. It also validates the request, and finds the route of a new one. The result is a `RequestLocation`.
 
-import { EXTENSIONS } from '../../../dialog/allow.ts';
+import { EXTENSIONS } from '../../../dialog/messages/allow.ts';
 import { canonicalHost } from '../../../common/ip-address.ts';
 import { SIP_PORT } from '../../../common/transport.ts';
-import { ALLOW } from '../../../dialog/allow.ts';
-import { CREATES_DIALOG } from '../../../dialog/forward-request.ts';
-import { legOfRequest } from '../../../dialog/in-dialog-check.ts';
-import { otherLeg, type LegIndex } from '../../../dialog/record.ts';
-import { unrewritablePart } from '../../../dialog/rewrite.ts';
-import { tokenOfUri, type ParsedToken } from '../../../dialog/token.ts';
+import { ALLOW } from '../../../dialog/messages/allow.ts';
+import { CREATES_DIALOG } from '../../../dialog/messages/forward-request.ts';
+import { legOfRequest } from '../../../dialog/messages/in-dialog-check.ts';
+import { otherLeg, type LegIndex } from '../../../dialog/record/record.ts';
+import { unrewritablePart } from '../../../dialog/rewriting/rewrite.ts';
+import { tokenOfUri, type ParsedToken } from '../../../dialog/addresses/token.ts';
 import type { ProxyConfig } from '../../../schema/config/proxy-config.ts';
 import {
   cancelKey,
@@ -24,9 +24,9 @@ import { permitEndpoint, type Permitted } from '../admission/permits.ts';
 import type { TokenKeys } from '../../base/keys.ts';
 import type { Call } from '../../calls/call.ts';
 import type { Calls } from '../../calls/call-table.ts';
-import type { LateByes } from '../../calls/late-byes.ts';
-import { TIMER_C_MS } from '../../calls/outgoing-invite.ts';
-import type { RingingCopies } from '../../calls/ringing-copies.ts';
+import type { LateByes } from '../../calls/ending/late-byes.ts';
+import { TIMER_C_MS } from '../../calls/ringing/outgoing-invite.ts';
+import type { RingingCopies } from '../../calls/ringing/ringing-copies.ts';
 import type { TransferredCalls } from '../../calls/transferred-calls.ts';
 import type { ClusterAddresses } from '../../cluster/cluster-addresses.ts';
 import type { MeshView } from '../../cluster/mesh-view.ts';

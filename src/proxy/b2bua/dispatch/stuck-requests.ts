@@ -1,4 +1,4 @@
-import { statusOfWait } from '../../../dialog/in-dialog-check.ts';
+import { statusOfWait } from '../../../dialog/messages/in-dialog-check.ts';
 import { RepeatedTask } from '../../../runtime/repeated-task.ts';
 import type { Runtime } from '../../base/runtime.ts';
 import type { MeshView } from '../../cluster/mesh-view.ts';

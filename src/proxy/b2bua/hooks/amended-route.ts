@@ -1,5 +1,5 @@
 import { defined } from '../../../common/defined.ts';
-import type { Rewrite } from '../../../dialog/rewrite.ts';
+import type { Rewrite } from '../../../dialog/rewriting/rewrite.ts';
 import { chosenBy, type RouteAnswer } from '../../routing/routes/route-answer.ts';
 import type { Route, RouteTable, Answered } from '../../routing/routes/routes.ts';
 import type { TargetChoice } from '../../routing/routes/target-chooser.ts';

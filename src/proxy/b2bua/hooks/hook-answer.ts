@@ -1,6 +1,6 @@
 import { jsonIn } from '../../../common/plain-object.ts';
-import { IDENTITY_HEADERS, withLastingPrivacy } from '../../../dialog/lasting-privacy.ts';
-import type { Rewrite } from '../../../dialog/rewrite.ts';
+import { IDENTITY_HEADERS, withLastingPrivacy } from '../../../dialog/privacy/lasting-privacy.ts';
+import type { Rewrite } from '../../../dialog/rewriting/rewrite.ts';
 import {
   durationLimitIn,
   parseHookAnswer,

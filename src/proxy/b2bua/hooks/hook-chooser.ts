@@ -1,4 +1,4 @@
-import type { Rewrite } from '../../../dialog/rewrite.ts';
+import type { Rewrite } from '../../../dialog/rewriting/rewrite.ts';
 import { ASK_TIMEOUT_MS, hookTerms, shownUrl } from '../../../schema/config/proxy-config.ts';
 import type { SipMessage } from '../../../sip/index.ts';
 import type { LiveConfig } from '../../base/live-config.ts';

@@ -4,8 +4,8 @@ import { shownUrl, type HookSettings } from '../../../schema/config/proxy-config
 import type { LiveConfig } from '../../base/live-config.ts';
 import type { ReachRow, ReachTable } from '../../cluster/reach/reach-table.ts';
 import type { Outcome } from '../../routing/targets/probe-request.ts';
-import type { PathComparisons } from '../../routing/health/path-comparisons.ts';
-import type { PathTests } from '../../routing/health/path-tests.ts';
+import type { PathComparisons } from '../../routing/paths/path-comparisons.ts';
+import type { PathTests } from '../../routing/paths/path-tests.ts';
 import type { HookClient } from './hook-client.ts';
 import type { ServiceReply } from './hook-gate.ts';
 

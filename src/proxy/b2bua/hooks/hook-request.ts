@@ -1,5 +1,5 @@
 import type { Dialing } from '../../../common/phone-number.ts';
-import { wholeNumberIn } from '../../../dialog/uri-number.ts';
+import { wholeNumberIn } from '../../../dialog/addresses/uri-number.ts';
 import { HOOK_VERSION, type HookRequest } from '../../../schema/routing/hook-messages.ts';
 import { H, parseUri, uriOf, type SipMessage } from '../../../sip/index.ts';
 import { e164In } from '../../routing/routes/matching/request-numbers.ts';

@@ -1,9 +1,9 @@
 import { flat } from '../../../common/flat.ts';
-import type { AddressRewrite } from '../../../dialog/address-rewrite.ts';
-import { MAX_PHRASE } from '../../../dialog/final-response.ts';
-import { withLastingPrivacy } from '../../../dialog/lasting-privacy.ts';
-import { withoutRemoved, type Rewrite } from '../../../dialog/rewrite.ts';
-import { isWithheld, withholdsIdentity } from '../../../dialog/withheld-identity.ts';
+import type { AddressRewrite } from '../../../dialog/rewriting/address-rewrite.ts';
+import { MAX_PHRASE } from '../../../dialog/messages/final-response.ts';
+import { withLastingPrivacy } from '../../../dialog/privacy/lasting-privacy.ts';
+import { withoutRemoved, type Rewrite } from '../../../dialog/rewriting/rewrite.ts';
+import { isWithheld, withholdsIdentity } from '../../../dialog/privacy/withheld-identity.ts';
 import {
   H,
   headerId,

@@ -1,6 +1,6 @@
-import { applyResponse, type Applied } from '../../../dialog/apply.ts';
-import { forwardResponse } from '../../../dialog/forward-response.ts';
-import type { LegHop } from '../../../dialog/hop.ts';
+import { applyResponse, type Applied } from '../../../dialog/record/apply.ts';
+import { forwardResponse } from '../../../dialog/messages/forward-response.ts';
+import type { LegHop } from '../../../dialog/addresses/hop.ts';
 import type { SipMessage } from '../../../sip/index.ts';
 import type { Runtime } from '../../base/runtime.ts';
 import type { Call } from '../../calls/call.ts';

@@ -2,15 +2,15 @@
 // sends the INVITE, answers challenges, and enforces the time limits. After a failure, it decides whether to try the
 // same address again, try the next one, or give up.
 
-import { applyRequest } from '../../../dialog/apply.ts';
-import { noteFailedAttempt } from '../../../dialog/billing.ts';
-import { type FailedAttempt } from '../../../dialog/billing-record.ts';
-import { retargetCall, type CalleeStart } from '../../../dialog/call-start.ts';
-import { skipCalleeCSeq } from '../../../dialog/epoch-cseq.ts';
-import { MAX_PHRASE } from '../../../dialog/final-response.ts';
-import { forwardInvite } from '../../../dialog/forward-request.ts';
-import type { Hop } from '../../../dialog/hop.ts';
-import type { EditableRecord } from '../../../dialog/record.ts';
+import { applyRequest } from '../../../dialog/record/apply.ts';
+import { noteFailedAttempt } from '../../../dialog/record/billing.ts';
+import { type FailedAttempt } from '../../../dialog/record/billing-record.ts';
+import { retargetCall, type CalleeStart } from '../../../dialog/record/call-start.ts';
+import { skipCalleeCSeq } from '../../../dialog/messages/epoch-cseq.ts';
+import { MAX_PHRASE } from '../../../dialog/messages/final-response.ts';
+import { forwardInvite } from '../../../dialog/messages/forward-request.ts';
+import type { Hop } from '../../../dialog/addresses/hop.ts';
+import type { EditableRecord } from '../../../dialog/record/record.ts';
 import { mayBeRefusal } from '../../../policy/reach/entry.ts';
 import { flat, H, type SipMessage } from '../../../sip/index.ts';
 import type { BalanceTurns } from '../server-load/balance-turns.ts';
@@ -18,10 +18,10 @@ import type { Runtime } from '../../base/runtime.ts';
 import type { Call } from '../../calls/call.ts';
 import type { Calls } from '../../calls/call-table.ts';
 import type { CallEnd } from '../../cdr/cdr.ts';
-import { TIMER_C_MS } from '../../calls/outgoing-invite.ts';
+import { TIMER_C_MS } from '../../calls/ringing/outgoing-invite.ts';
 import { withHeader } from '../../calls/replaced-calls.ts';
 import { allowingTransfers } from '../../calls/transferred-calls.ts';
-import type { Gateways } from '../../cluster/reach/gateways.ts';
+import type { GatewayPods } from '../../cluster/reach/gateway-pods.ts';
 import type { TriedServer } from '../../cluster/server-messages.ts';
 import type { StalledPods } from '../../cluster/stalled-pods.ts';
 import type { Diagnoses } from '../../cdr/diagnosis/diagnoses.ts';
@@ -33,7 +33,7 @@ import type { Balancing } from '../../routing/next-hop/next-hop.ts';
 import { pathToPhone, type PhonePathsParts } from '../../routing/next-hop/phone-paths.ts';
 import { isForFlow } from '../../routing/location/outbound.ts';
 import { firstLimit, shiftedLimits, type TimeLimits } from '../../routing/routes/time-limits.ts';
-import type { CallResults } from '../../routing/health/call-results.ts';
+import type { CallResults } from '../../routing/paths/call-results.ts';
 import { SILENCE_LIMIT_MS } from '../../transactions/path-walk.ts';
 import type { ClientRequest } from '../../transactions/handles.ts';
 import type { Transactions } from '../../transactions/transactions.ts';
@@ -50,8 +50,8 @@ import {
   withoutAddress,
 } from './call-failures.ts';
 import type { ExclusiveInvite } from './exclusive-invite.ts';
-import type { Forks } from '../../calls/forks.ts';
-import { InviteAttempt } from '../../calls/invite-attempt.ts';
+import type { Forks } from '../../calls/ringing/forks.ts';
+import { InviteAttempt } from '../../calls/ringing/invite-attempt.ts';
 import type { KnownTargets } from '../../transport/known-targets.ts';
 import { recoverCallee, type LostGatewayParts } from './lost-gateway.ts';
 import type { RequestTargets } from './request-targets.ts';
@@ -92,7 +92,7 @@ export interface CalleeSearchParts extends LostGatewayParts, PhonePathsParts {
   readonly calls: Calls;
   readonly credentials: Credentials;
   readonly diagnoses: Diagnoses;
-  readonly gateways: Gateways;
+  readonly gateways: GatewayPods;
   readonly knownTargets: KnownTargets;
   readonly listeners: Listeners;
   readonly media: MediaSessions;

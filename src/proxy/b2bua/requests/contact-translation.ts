@@ -1,8 +1,8 @@
 import { isSecure } from '../../../common/transport.ts';
-import { contactUser } from '../../../dialog/contact-uri.ts';
-import { endpointParameters } from '../../../dialog/endpoint-parameters.ts';
-import { namesOtherAgents } from '../../../dialog/forward-response.ts';
-import { transportParameter, type LegHop } from '../../../dialog/hop.ts';
+import { contactUser } from '../../../dialog/addresses/contact-uri.ts';
+import { endpointParameters } from '../../../dialog/addresses/endpoint-parameters.ts';
+import { namesOtherAgents } from '../../../dialog/messages/forward-response.ts';
+import { transportParameter, type LegHop } from '../../../dialog/addresses/hop.ts';
 import { H, isSips, type MessageEdit, type SipMessage } from '../../../sip/index.ts';
 import type { Destination } from '../../routing/next-hop/next-hop.ts';
 import type { Translation } from './standalone-request.ts';

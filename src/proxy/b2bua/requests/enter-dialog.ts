@@ -1,6 +1,6 @@
-import { enterEarlyDialog } from '../../../dialog/early-dialogs.ts';
-import type { LegIndex } from '../../../dialog/record.ts';
-import { confirmSubscription } from '../../../dialog/subscription.ts';
+import { enterEarlyDialog } from '../../../dialog/record/early-dialogs.ts';
+import type { LegIndex } from '../../../dialog/record/record.ts';
+import { confirmSubscription } from '../../../dialog/record/subscription.ts';
 import type { SipMessage } from '../../../sip/index.ts';
 import type { Call } from '../../calls/call.ts';
 import type { CallWriter } from '../../calls/call-writer.ts';

@@ -2,32 +2,41 @@
 // the record, answers challenges, waits for an endpoint to reconnect, and repairs a 500 that the pod's own CSeq has
 // caused.
 
-import { applyNoResponse, applyRequest, applyResponse, type Applied } from '../../../dialog/apply.ts';
-import { countVersions } from '../../../dialog/continued-session.ts';
-import { hasReferrerLeft, replacementAt } from '../../../dialog/either-leg.ts';
-import { nextCSeq } from '../../../dialog/epoch-cseq.ts';
-import { forwardRequest, noteFailedRefer, type ForwardedRequest } from '../../../dialog/forward-request.ts';
-import { forwardResponse } from '../../../dialog/forward-response.ts';
-import { hasStableContact, viaOver, type Hop, type LegHop } from '../../../dialog/hop.ts';
-import { endsCall, isReplaced, makesOffer, statusOfWait } from '../../../dialog/in-dialog-check.ts';
-import { forgetPassed, notePassed } from '../../../dialog/passed-requests.ts';
-import { otherLeg, type DialogRecord, type EditableRecord, type LegIndex } from '../../../dialog/record.ts';
-import { standInResponse } from '../../../dialog/stand-in-response.ts';
-import { asRelayed } from '../../../dialog/unavailable.ts';
+import { applyNoResponse, applyRequest, applyResponse, type Applied } from '../../../dialog/record/apply.ts';
+import { countVersions } from '../../../dialog/sdp/continued-session.ts';
+import { hasReferrerLeft, replacementAt } from '../../../dialog/record/either-leg.ts';
+import { nextCSeq } from '../../../dialog/messages/epoch-cseq.ts';
+import {
+  forwardRequest,
+  noteFailedRefer,
+  type ForwardedRequest,
+} from '../../../dialog/messages/forward-request.ts';
+import { forwardResponse } from '../../../dialog/messages/forward-response.ts';
+import { hasStableContact, viaOver, type Hop, type LegHop } from '../../../dialog/addresses/hop.ts';
+import { endsCall, isReplaced, makesOffer, statusOfWait } from '../../../dialog/messages/in-dialog-check.ts';
+import { forgetPassed, notePassed } from '../../../dialog/record/passed-requests.ts';
+import {
+  otherLeg,
+  type DialogRecord,
+  type EditableRecord,
+  type LegIndex,
+} from '../../../dialog/record/record.ts';
+import { standInResponse } from '../../../dialog/messages/stand-in-response.ts';
+import { asRelayed } from '../../../dialog/messages/unavailable.ts';
 import { formatReason, H, type SipMessage } from '../../../sip/index.ts';
 import type { Runtime } from '../../base/runtime.ts';
 import type { Sites } from '../../base/sites.ts';
-import { connectionOf, type AbsentEndpoints } from '../../calls/absent-endpoints.ts';
+import { connectionOf, type AbsentEndpoints } from '../../calls/delivery/absent-endpoints.ts';
 import type { Call, WaitingRequest } from '../../calls/call.ts';
-import type { CallCloser } from '../../calls/call-closer.ts';
-import { noteResult } from '../../calls/call-signs.ts';
+import type { CallCloser } from '../../calls/ending/call-closer.ts';
+import { noteResult } from '../../calls/liveness/call-signs.ts';
 import type { CallWriter } from '../../calls/call-writer.ts';
-import { OutgoingInvite, TIMER_C_MS } from '../../calls/outgoing-invite.ts';
-import type { OwedAnswers } from '../../calls/owed-answers.ts';
-import { refusesBye, type ByeFailure } from '../../calls/owed-byes.ts';
+import { OutgoingInvite, TIMER_C_MS } from '../../calls/ringing/outgoing-invite.ts';
+import type { OwedAnswers } from '../../calls/delivery/owed-answers.ts';
+import { refusesBye, type ByeFailure } from '../../calls/ending/owed-byes.ts';
 import type { OwnRequests } from '../../calls/own-requests.ts';
 import { withHeader } from '../../calls/replaced-calls.ts';
-import type { Gateways } from '../../cluster/reach/gateways.ts';
+import type { GatewayPods } from '../../cluster/reach/gateway-pods.ts';
 import { allowingTransfers } from '../../calls/transferred-calls.ts';
 import type { SiteReach } from '../../cluster/reach/site-reach.ts';
 import type { MediaSessions } from '../../media/media-sessions.ts';
@@ -121,7 +130,7 @@ export interface InDialogExchangeParts extends UnknownDialogParts {
   readonly absent: AbsentEndpoints;
   readonly closer: CallCloser;
   readonly credentials: Credentials;
-  readonly gateways: Gateways;
+  readonly gateways: GatewayPods;
   readonly knownTargets: KnownTargets;
   readonly listeners: Listeners;
   readonly marks: RequestMarks;

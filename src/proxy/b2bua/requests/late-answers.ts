@@ -1,9 +1,9 @@
-import { emptyLeg, emptyRecord } from '../../../dialog/empty-record.ts';
-import type { DialogRecord, Leg } from '../../../dialog/record.ts';
+import { emptyLeg, emptyRecord } from '../../../dialog/record/empty-record.ts';
+import type { DialogRecord, Leg } from '../../../dialog/record/record.ts';
 import type { SipMessage } from '../../../sip/index.ts';
 import type { OwnRequests } from '../../calls/own-requests.ts';
 import type { ClientUser } from '../../transactions/handles.ts';
-import type { Forks } from '../../calls/forks.ts';
+import type { Forks } from '../../calls/ringing/forks.ts';
 
 /**
  * Takes the 2xx that still come to the INVITE of a call that has ended, or was acknowledged a while ago: a repeated one gets

@@ -1,11 +1,11 @@
 import { isSecure } from '../../../common/transport.ts';
-import type { DialogRecord, Leg, LegIndex } from '../../../dialog/record.ts';
+import type { DialogRecord, Leg, LegIndex } from '../../../dialog/record/record.ts';
 import type { Accounts } from '../../base/accounts/accounts.ts';
 import type { Runtime } from '../../base/runtime.ts';
 import type { Call } from '../../calls/call.ts';
 import type { CallWriter } from '../../calls/call-writer.ts';
 import type { MeshView } from '../../cluster/mesh-view.ts';
-import type { Gateways } from '../../cluster/reach/gateways.ts';
+import type { GatewayPods } from '../../cluster/reach/gateway-pods.ts';
 import type { ServerHandle } from '../../transactions/handles.ts';
 import { legAt, type Flow } from '../../transport/flow.ts';
 import type { KnownTargets } from '../../transport/known-targets.ts';
@@ -18,7 +18,7 @@ const IN_SUBSCRIPTION: ReadonlySet<string> = new Set(['NOTIFY', 'SUBSCRIBE']);
 
 export interface ListenerMovesParts {
   readonly accounts: Accounts;
-  readonly gateways: Gateways;
+  readonly gateways: GatewayPods;
   readonly knownTargets: KnownTargets;
   readonly listeners: Listeners;
   readonly mesh: MeshView;

@@ -1,11 +1,11 @@
 // Goes on with a new call whose INVITE has left through another pod, when that pod has died. The callee's responses go
 // there, so it is asked whether it has picked up, as after the death of the call's owner (design §7).
 
-import { leaveEarlyDialogs } from '../../../dialog/early-dialogs.ts';
+import { leaveEarlyDialogs } from '../../../dialog/record/early-dialogs.ts';
 import { parseMessage, sdpOf, SipMessage } from '../../../sip/index.ts';
 import type { Call } from '../../calls/call.ts';
 import type { CallWriter } from '../../calls/call-writer.ts';
-import type { InviteAttempt } from '../../calls/invite-attempt.ts';
+import type { InviteAttempt } from '../../calls/ringing/invite-attempt.ts';
 import type { CallsServices } from '../../calls/services.ts';
 import type { CallEnd } from '../../cdr/cdr.ts';
 import type { ExclusiveInvite } from './exclusive-invite.ts';

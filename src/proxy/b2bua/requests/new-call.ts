@@ -1,13 +1,13 @@
-import { noteFailedAttempt } from '../../../dialog/billing.ts';
-import { startCall, type LegStart } from '../../../dialog/call-start.ts';
-import type { LegHop } from '../../../dialog/hop.ts';
-import type { DialogRecord, EditableRecord } from '../../../dialog/record.ts';
-import { SECRET_DIGITS } from '../../../dialog/token.ts';
+import { noteFailedAttempt } from '../../../dialog/record/billing.ts';
+import { startCall, type LegStart } from '../../../dialog/record/call-start.ts';
+import type { LegHop } from '../../../dialog/addresses/hop.ts';
+import type { DialogRecord, EditableRecord } from '../../../dialog/record/record.ts';
+import { SECRET_DIGITS } from '../../../dialog/addresses/token.ts';
 import type { ProxyConfig, TargetConfig } from '../../../schema/config/proxy-config.ts';
 import type { SipMessage } from '../../../sip/index.ts';
 import type { RandomSource, Runtime } from '../../base/runtime.ts';
 import { headersForCdr } from '../../cdr/cdr-extras.ts';
-import type { Gateways } from '../../cluster/reach/gateways.ts';
+import type { GatewayPods } from '../../cluster/reach/gateway-pods.ts';
 import type { MeshView } from '../../cluster/mesh-view.ts';
 import type { RouteTable } from '../../routing/routes/routes.ts';
 import type { ServerHandle } from '../../transactions/handles.ts';
@@ -53,7 +53,7 @@ export type NewRecord = (
 
 export interface NewCallParts {
   readonly config: ProxyConfig;
-  readonly gateways: Gateways;
+  readonly gateways: GatewayPods;
   readonly knownTargets: KnownTargets;
   readonly listeners: Listeners;
   readonly mesh: MeshView;

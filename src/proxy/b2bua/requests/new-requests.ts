@@ -1,4 +1,4 @@
-import type { LegHop } from '../../../dialog/hop.ts';
+import type { LegHop } from '../../../dialog/addresses/hop.ts';
 import type { ProxyConfig } from '../../../schema/config/proxy-config.ts';
 import type { SipMessage } from '../../../sip/index.ts';
 import type { Admitted, Counted } from '../admission/admission.ts';
@@ -6,7 +6,7 @@ import type { CallRoom } from '../admission/call-room.ts';
 import type { Permitted } from '../admission/permits.ts';
 import type { TokenKeys } from '../../base/keys.ts';
 import type { Runtime } from '../../base/runtime.ts';
-import type { RingingCopies, RingingCopy } from '../../calls/ringing-copies.ts';
+import type { RingingCopies, RingingCopy } from '../../calls/ringing/ringing-copies.ts';
 import type { MeshView } from '../../cluster/mesh-view.ts';
 import { NO_GROUP, type NewCallPlacement } from '../../cluster/placement.ts';
 import type { Binding } from '../../routing/location/binding.ts';

@@ -1,5 +1,5 @@
-import { findOpen } from '../../../dialog/open-request.ts';
-import type { LegIndex } from '../../../dialog/record.ts';
+import { findOpen } from '../../../dialog/record/open-request.ts';
+import type { LegIndex } from '../../../dialog/record/record.ts';
 import { RepeatedTask } from '../../../runtime/repeated-task.ts';
 import type { TimingWheel } from '../../../runtime/timing-wheel.ts';
 import type { Call } from '../../calls/call.ts';

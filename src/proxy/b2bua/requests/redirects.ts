@@ -1,4 +1,4 @@
-import { withLastingPrivacy } from '../../../dialog/lasting-privacy.ts';
+import { withLastingPrivacy } from '../../../dialog/privacy/lasting-privacy.ts';
 import { isSameUri, type SipMessage, type SipUri } from '../../../sip/index.ts';
 import type { Runtime } from '../../base/runtime.ts';
 import { skipText } from '../../routing/routes/blocked-targets.ts';

@@ -1,7 +1,7 @@
-import { makesOffer, refusalOf } from '../../../dialog/in-dialog-check.ts';
-import { findOpen, hasRoomFor } from '../../../dialog/open-request.ts';
-import type { DialogRecord, LegIndex } from '../../../dialog/record.ts';
-import { isSkipped } from '../../../dialog/skipped-cseqs.ts';
+import { makesOffer, refusalOf } from '../../../dialog/messages/in-dialog-check.ts';
+import { findOpen, hasRoomFor } from '../../../dialog/record/open-request.ts';
+import type { DialogRecord, LegIndex } from '../../../dialog/record/record.ts';
+import { isSkipped } from '../../../dialog/messages/skipped-cseqs.ts';
 import { sdpOf, type SipMessage } from '../../../sip/index.ts';
 import type { Call } from '../../calls/call.ts';
 import type { CallWriter } from '../../calls/call-writer.ts';

@@ -2,8 +2,8 @@
 // Contact with a token that leads back through the pods, and the pod stores a binding with the phone's flow.
 
 import { formatHostPort } from '../../../common/host-port.ts';
-import { transportParameter, type Hop } from '../../../dialog/hop.ts';
-import { tokenOfUri } from '../../../dialog/token.ts';
+import { transportParameter, type Hop } from '../../../dialog/addresses/hop.ts';
+import { tokenOfUri } from '../../../dialog/addresses/token.ts';
 import type { ProxyConfig } from '../../../schema/config/proxy-config.ts';
 import {
   flat,

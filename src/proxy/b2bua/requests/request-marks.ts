@@ -1,6 +1,6 @@
-import type { DialogRecord } from '../../../dialog/record.ts';
+import type { DialogRecord } from '../../../dialog/record/record.ts';
 import type { Runtime } from '../../base/runtime.ts';
-import type { Arrival } from '../../calls/call-closer.ts';
+import type { Arrival } from '../../calls/ending/call-closer.ts';
 import type { MeshView } from '../../cluster/mesh-view.ts';
 import type { ServerHandle } from '../../transactions/handles.ts';
 import { buildResponse, serverKey, type SipMessage } from '../../../sip/index.ts';

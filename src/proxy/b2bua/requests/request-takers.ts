@@ -1,5 +1,5 @@
-import type { LegStart } from '../../../dialog/call-start.ts';
-import type { LegIndex } from '../../../dialog/record.ts';
+import type { LegStart } from '../../../dialog/record/call-start.ts';
+import type { LegIndex } from '../../../dialog/record/record.ts';
 import type { SipMessage } from '../../../sip/index.ts';
 import type { Call } from '../../calls/call.ts';
 import type { ServerHandle } from '../../transactions/handles.ts';

@@ -1,9 +1,9 @@
 // Chooses the next address for a request outside dialogs after each failure: among the addresses of a target, the
 // Contacts of redirects, and the further targets of the route. It sends nothing itself.
 
-import type { CalleeStart } from '../../../dialog/call-start.ts';
-import type { PeerAddress } from '../../../dialog/record.ts';
-import { relayedStatus } from '../../../dialog/unavailable.ts';
+import type { CalleeStart } from '../../../dialog/record/call-start.ts';
+import type { PeerAddress } from '../../../dialog/record/record.ts';
+import { relayedStatus } from '../../../dialog/messages/unavailable.ts';
 import { listsStatus } from '../../../schema/routing/next-on.ts';
 import type { SipMessage } from '../../../sip/index.ts';
 import type { Admitted } from '../admission/admission.ts';

@@ -1,11 +1,11 @@
-import { ALLOW } from '../../../dialog/allow.ts';
+import { ALLOW } from '../../../dialog/messages/allow.ts';
 import { buildResponse, H, reasonPhrase, type HeaderLine, type SipMessage } from '../../../sip/index.ts';
 import type { TransactionLimits } from '../admission/transaction-limits.ts';
 import { REFUSAL_RULES, type RefusalRule } from '../../base/refusal-rules.ts';
 import type { Runtime } from '../../base/runtime.ts';
 import type { RefusedCalls } from '../../cdr/refused-calls.ts';
-import type { RequestClaims } from '../../calls/request-claims.ts';
-import type { RingingCopies } from '../../calls/ringing-copies.ts';
+import type { RequestClaims } from '../../calls/ringing/request-claims.ts';
+import type { RingingCopies } from '../../calls/ringing/ringing-copies.ts';
 import { readingSteps } from '../../routing/routes/number-steps.ts';
 import type { RouteTable } from '../../routing/routes/routes.ts';
 import type { ServerHandle } from '../../transactions/handles.ts';

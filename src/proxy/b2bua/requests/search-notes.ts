@@ -1,6 +1,6 @@
 import { formatHostPort } from '../../../common/host-port.ts';
-import type { LegStart } from '../../../dialog/call-start.ts';
-import type { DialogRecord } from '../../../dialog/record.ts';
+import type { LegStart } from '../../../dialog/record/call-start.ts';
+import type { DialogRecord } from '../../../dialog/record/record.ts';
 import { podNameOf } from '../../../schema/base/member-id.ts';
 import type { Decisions } from '../../base/decisions.ts';
 import type { Destination } from '../../routing/next-hop/next-hop.ts';

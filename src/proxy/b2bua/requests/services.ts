@@ -1,4 +1,4 @@
-import { beginsSubscription } from '../../../dialog/subscription.ts';
+import { beginsSubscription } from '../../../dialog/record/subscription.ts';
 import type { SipMessage } from '../../../sip/index.ts';
 import { Admission } from '../admission/admission.ts';
 import type { AdmissionServices } from '../admission/services.ts';

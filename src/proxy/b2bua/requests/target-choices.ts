@@ -1,8 +1,8 @@
 import { MAX_SERVICE_TIMEOUT_MS } from '../../../schema/config/proxy-config.ts';
 import type { Admission, Admitted, Counted, Verdict } from '../admission/admission.ts';
 import { reportFailure, type Runtime } from '../../base/runtime.ts';
-import type { RequestClaims } from '../../calls/request-claims.ts';
-import type { RingingCopies, RingingCopy } from '../../calls/ringing-copies.ts';
+import type { RequestClaims } from '../../calls/ringing/request-claims.ts';
+import type { RingingCopies, RingingCopy } from '../../calls/ringing/ringing-copies.ts';
 import type { StopChoice } from '../../routing/routes/target-chooser.ts';
 import type { ServerHandle } from '../../transactions/handles.ts';
 import type { Responder, Answer } from './responder.ts';

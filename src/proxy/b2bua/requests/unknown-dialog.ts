@@ -1,10 +1,10 @@
-import { replacementAt } from '../../../dialog/either-leg.ts';
-import { legOfRequest, makesOffer } from '../../../dialog/in-dialog-check.ts';
-import { otherLeg, type LegIndex } from '../../../dialog/record.ts';
+import { replacementAt } from '../../../dialog/record/either-leg.ts';
+import { legOfRequest, makesOffer } from '../../../dialog/messages/in-dialog-check.ts';
+import { otherLeg, type LegIndex } from '../../../dialog/record/record.ts';
 import type { SipMessage } from '../../../sip/index.ts';
 import type { Call } from '../../calls/call.ts';
-import type { LateByes } from '../../calls/late-byes.ts';
-import type { LostCalls } from '../../calls/lost-calls.ts';
+import type { LateByes } from '../../calls/ending/late-byes.ts';
+import type { LostCalls } from '../../calls/ending/lost-calls.ts';
 import type { MeshView } from '../../cluster/mesh-view.ts';
 
 /** Methods whose 481 means that the dialog is gone, not only a subscription or transaction in it (RFC 5057 §5.1). */

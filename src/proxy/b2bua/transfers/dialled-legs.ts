@@ -1,8 +1,8 @@
-import { replacementAt } from '../../../dialog/either-leg.ts';
-import type { Attachments, DialogRecord, EditableRecord, LegIndex } from '../../../dialog/record.ts';
-import { decodeRecord } from '../../../dialog/snapshot.ts';
-import { publicPartOf } from '../../../dialog/token.ts';
-import type { DialledLeg } from '../../../dialog/transfer-record.ts';
+import { replacementAt } from '../../../dialog/record/either-leg.ts';
+import type { Attachments, DialogRecord, EditableRecord, LegIndex } from '../../../dialog/record/record.ts';
+import { decodeRecord } from '../../../dialog/record/snapshot.ts';
+import { publicPartOf } from '../../../dialog/addresses/token.ts';
+import type { DialledLeg } from '../../../dialog/record/transfer-record.ts';
 import type { Runtime } from '../../base/runtime.ts';
 import { BOTH_LEGS } from '../../calls/call.ts';
 import type { CallEnd } from '../../cdr/cdr.ts';

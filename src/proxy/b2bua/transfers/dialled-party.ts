@@ -3,26 +3,26 @@
 // cancel it.
 
 import { flat } from '../../../common/flat.ts';
-import { forkOf, type EarlyDialogs } from '../../../dialog/early-dialogs.ts';
-import type { Editable } from '../../../dialog/editable.ts';
-import { noteHangUp } from '../../../dialog/hang-up.ts';
-import { WITHHELD_USER, withTokenOf } from '../../../dialog/hop.ts';
-import { otherLeg, type DialogRecord, type EditableRecord } from '../../../dialog/record.ts';
-import type { Transfer } from '../../../dialog/transfer-record.ts';
-import { addressesOf } from '../../../dialog/withheld-identity.ts';
+import { forkOf, type EarlyDialogs } from '../../../dialog/record/early-dialogs.ts';
+import type { Editable } from '../../../dialog/record/editable.ts';
+import { noteHangUp } from '../../../dialog/messages/hang-up.ts';
+import { WITHHELD_USER, withTokenOf } from '../../../dialog/addresses/hop.ts';
+import { otherLeg, type DialogRecord, type EditableRecord } from '../../../dialog/record/record.ts';
+import type { Transfer } from '../../../dialog/record/transfer-record.ts';
+import { addressesOf } from '../../../dialog/privacy/withheld-identity.ts';
 import type { TimerEntry, TimingWheel } from '../../../runtime/timing-wheel.ts';
 import { H, parseMessage, sdpOf, SipMessage, uriOf, type HeaderLine } from '../../../sip/index.ts';
 import type { TokenKeys } from '../../base/keys.ts';
 import type { Runtime } from '../../base/runtime.ts';
-import type { CallCloser } from '../../calls/call-closer.ts';
+import type { CallCloser } from '../../calls/ending/call-closer.ts';
 import type { Setup } from '../../calls/call-phase.ts';
 import type { Calls } from '../../calls/call-table.ts';
 import type { CallWriter, Durability } from '../../calls/call-writer.ts';
 import type { Call } from '../../calls/call.ts';
 import type { CallEnd } from '../../cdr/cdr.ts';
-import { Forks } from '../../calls/forks.ts';
-import type { Run } from '../../calls/operation-run.ts';
-import type { Operations } from '../../calls/operations.ts';
+import { Forks } from '../../calls/ringing/forks.ts';
+import type { Run } from '../../calls/operations/operation-run.ts';
+import type { Operations } from '../../calls/operations/operations.ts';
 import type { OwnRequests } from '../../calls/own-requests.ts';
 import { peersOf, type Turn } from '../../calls/pacer.ts';
 import type { MeshView } from '../../cluster/mesh-view.ts';

@@ -2,17 +2,17 @@
 // that pod lives. Then it cancels the INVITE, and asks each early dialog with a re-INVITE whether somebody has picked
 // up.
 
-import { nextCSeq } from '../../../dialog/epoch-cseq.ts';
-import { withTokenOf } from '../../../dialog/hop.ts';
-import type { EditableRecord } from '../../../dialog/record.ts';
-import { decodeRecord } from '../../../dialog/snapshot.ts';
-import type { Dialling, JoinedLeg } from '../../../dialog/transfer-record.ts';
-import { sentInvite } from '../../../dialog/whole-reinvite.ts';
+import { nextCSeq } from '../../../dialog/messages/epoch-cseq.ts';
+import { withTokenOf } from '../../../dialog/addresses/hop.ts';
+import type { EditableRecord } from '../../../dialog/record/record.ts';
+import { decodeRecord } from '../../../dialog/record/snapshot.ts';
+import type { Dialling, JoinedLeg } from '../../../dialog/record/transfer-record.ts';
+import { sentInvite } from '../../../dialog/messages/whole-reinvite.ts';
 import { H, sdpOf, type HeaderLine, type SipMessage } from '../../../sip/index.ts';
 import type { Runtime } from '../../base/runtime.ts';
 import { SilenceTimer } from '../../base/silence-timer.ts';
-import type { CalleeQuestion, InheritedCallee } from '../../calls/inherited-callee.ts';
-import type { Run } from '../../calls/operation-run.ts';
+import type { CalleeQuestion, InheritedCallee } from '../../calls/ringing/inherited-callee.ts';
+import type { Run } from '../../calls/operations/operation-run.ts';
 import type { OwnRequests } from '../../calls/own-requests.ts';
 import type { CallEnd } from '../../cdr/cdr.ts';
 import type { MeshView } from '../../cluster/mesh-view.ts';

@@ -1,8 +1,8 @@
-import { otherLeg } from '../../../dialog/record.ts';
-import type { JoinedLeg } from '../../../dialog/transfer-record.ts';
+import { otherLeg } from '../../../dialog/record/record.ts';
+import type { JoinedLeg } from '../../../dialog/record/transfer-record.ts';
 import { formatReason } from '../../../sip/index.ts';
 import type { Runtime } from '../../base/runtime.ts';
-import type { CallCloser } from '../../calls/call-closer.ts';
+import type { CallCloser } from '../../calls/ending/call-closer.ts';
 import type { Calls } from '../../calls/call-table.ts';
 import type { PodMessenger } from '../../cluster/pod-messenger.ts';
 import type { PodMessage } from '../../cluster/pod-message.ts';

@@ -1,5 +1,5 @@
 import type { SipMessage } from '../../../sip/index.ts';
-import type { InviteAttempt } from '../../calls/invite-attempt.ts';
+import type { InviteAttempt } from '../../calls/ringing/invite-attempt.ts';
 import type { PartyReport } from '../../cluster/pod-message.ts';
 import type { RequestTargets } from '../requests/request-targets.ts';
 import { firstLimit } from '../../routing/routes/time-limits.ts';

@@ -1,6 +1,6 @@
 import type { Runtime } from '../../base/runtime.ts';
 import { SilenceTimer } from '../../base/silence-timer.ts';
-import { SUCCESSOR_MS } from '../../calls/invite-attempt.ts';
+import { SUCCESSOR_MS } from '../../calls/ringing/invite-attempt.ts';
 import type { MeshView } from '../../cluster/mesh-view.ts';
 import type { PodMessenger } from '../../cluster/pod-messenger.ts';
 import type { PartyReport, PodMessage } from '../../cluster/pod-message.ts';

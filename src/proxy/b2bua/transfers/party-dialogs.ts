@@ -1,6 +1,6 @@
-import { buildCancel } from '../../../dialog/cancel.ts';
-import type { DialogRecord } from '../../../dialog/record.ts';
-import type { Branch, Dialling } from '../../../dialog/transfer-record.ts';
+import { buildCancel } from '../../../dialog/messages/cancel.ts';
+import type { DialogRecord } from '../../../dialog/record/record.ts';
+import type { Branch, Dialling } from '../../../dialog/record/transfer-record.ts';
 import { storedCall } from '../../../policy/replacement/transfer-steps.ts';
 import type { SipMessage } from '../../../sip/index.ts';
 

@@ -1,7 +1,12 @@
 import { flat } from '../../../common/flat.ts';
-import { descriptionFor, fittedTo, sessionToContinue } from '../../../dialog/continued-session.ts';
-import { otherLeg, type DialogRecord, type EditableRecord, type LegIndex } from '../../../dialog/record.ts';
-import { relayOf } from '../../../dialog/relay-address.ts';
+import { descriptionFor, fittedTo, sessionToContinue } from '../../../dialog/sdp/continued-session.ts';
+import {
+  otherLeg,
+  type DialogRecord,
+  type EditableRecord,
+  type LegIndex,
+} from '../../../dialog/record/record.ts';
+import { relayOf } from '../../../dialog/record/relay-address.ts';
 import { changesSession, directionOf, withNextVersion, withoutHold } from '../../../sip/index.ts';
 import type { Description } from '../../media/engines/relay-engine.ts';
 import { movesPorts, type MediaSessions } from '../../media/media-sessions.ts';

@@ -1,6 +1,6 @@
-import { findReplaced } from '../../../dialog/replaces.ts';
-import { decodeRecord, encodeRecord } from '../../../dialog/snapshot.ts';
-import { tokenOfUri } from '../../../dialog/token.ts';
+import { findReplaced } from '../../../dialog/messages/replaces.ts';
+import { decodeRecord, encodeRecord } from '../../../dialog/record/snapshot.ts';
+import { tokenOfUri } from '../../../dialog/addresses/token.ts';
 import type { TimingWheel } from '../../../runtime/timing-wheel.ts';
 import { H, parseMessage, SipMessage } from '../../../sip/index.ts';
 import type { Admission, Admitted, Counted } from '../admission/admission.ts';

@@ -1,5 +1,5 @@
-import type { EditableRecord } from '../../../dialog/record.ts';
-import type { Dialling, Transfer } from '../../../dialog/transfer-record.ts';
+import type { EditableRecord } from '../../../dialog/record/record.ts';
+import type { Dialling, Transfer } from '../../../dialog/record/transfer-record.ts';
 import { answeredDraft } from '../../../policy/replacement/invite.ts';
 import { ringLimitIn } from '../../../policy/replacement/referral.ts';
 import type { HeaderLine, SipMessage } from '../../../sip/index.ts';

@@ -1,5 +1,5 @@
-import { otherLeg, type DialogRecord, type LegIndex } from '../../../dialog/record.ts';
-import type { Transfer } from '../../../dialog/transfer-record.ts';
+import { otherLeg, type DialogRecord, type LegIndex } from '../../../dialog/record/record.ts';
+import type { Transfer } from '../../../dialog/record/transfer-record.ts';
 import { inviteFor, referredInvite, transferIn } from '../../../policy/replacement/referral.ts';
 import { H, withUser, type SipMessage } from '../../../sip/index.ts';
 import type { Runtime } from '../../base/runtime.ts';

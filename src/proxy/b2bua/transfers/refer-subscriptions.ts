@@ -1,6 +1,6 @@
-import { replacementAt } from '../../../dialog/either-leg.ts';
-import { isInDialog } from '../../../dialog/in-dialog-check.ts';
-import type { DialogRecord, Leg, LegIndex } from '../../../dialog/record.ts';
+import { replacementAt } from '../../../dialog/record/either-leg.ts';
+import { isInDialog } from '../../../dialog/messages/in-dialog-check.ts';
+import type { DialogRecord, Leg, LegIndex } from '../../../dialog/record/record.ts';
 import { referrerOf } from '../../../policy/replacement/transfer-steps.ts';
 import { H, headerParam, parseDeltaSeconds, withoutParam, type HeaderLine } from '../../../sip/index.ts';
 import type { ReceivedRequest } from '../requests/request-takers.ts';

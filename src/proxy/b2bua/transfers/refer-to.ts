@@ -1,7 +1,7 @@
 import { isIP } from 'node:net';
 import { comparableHost } from '../../../common/ip-address.ts';
-import { otherLeg, type DialogRecord, type Leg, type LegIndex } from '../../../dialog/record.ts';
-import { tokenOfUri } from '../../../dialog/token.ts';
+import { otherLeg, type DialogRecord, type Leg, type LegIndex } from '../../../dialog/record/record.ts';
+import { tokenOfUri } from '../../../dialog/addresses/token.ts';
 import { referredInvite } from '../../../policy/replacement/referral.ts';
 import { H, parseUri, uriOf, uriPort, withUri, type SipMessage, type SipUri } from '../../../sip/index.ts';
 import type { Destinations } from '../../routing/destinations.ts';

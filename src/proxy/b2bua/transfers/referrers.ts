@@ -1,5 +1,5 @@
 import { canonicalHost } from '../../../common/ip-address.ts';
-import type { Leg } from '../../../dialog/record.ts';
+import type { Leg } from '../../../dialog/record/record.ts';
 import { parseUri, uriOf } from '../../../sip/index.ts';
 import type { ServerHandle } from '../../transactions/handles.ts';
 

@@ -1,11 +1,11 @@
-import { replacementAt, rewritesTo } from '../../../dialog/either-leg.ts';
-import { emptyRehomeResult } from '../../../dialog/empty-record.ts';
-import { legInOtherShard } from '../../../dialog/epoch-cseq.ts';
-import { removes } from '../../../dialog/lasting-privacy.ts';
-import { supports } from '../../../dialog/peer-capabilities.ts';
-import { otherLeg, type EditableRecord } from '../../../dialog/record.ts';
-import { withholdsByRule } from '../../../dialog/withheld-identity.ts';
-import { WITHHELD_USER } from '../../../dialog/hop.ts';
+import { replacementAt, rewritesTo } from '../../../dialog/record/either-leg.ts';
+import { emptyRehomeResult } from '../../../dialog/record/empty-record.ts';
+import { legInOtherShard } from '../../../dialog/messages/epoch-cseq.ts';
+import { removes } from '../../../dialog/privacy/lasting-privacy.ts';
+import { supports } from '../../../dialog/record/peer-capabilities.ts';
+import { otherLeg, type EditableRecord } from '../../../dialog/record/record.ts';
+import { withholdsByRule } from '../../../dialog/privacy/withheld-identity.ts';
+import { WITHHELD_USER } from '../../../dialog/addresses/hop.ts';
 import { storedCall } from '../../../policy/replacement/transfer-steps.ts';
 import {
   flat,

@@ -1,6 +1,6 @@
-import { descriptionFor } from '../../../dialog/continued-session.ts';
-import { isHeldBy } from '../../../dialog/holds.ts';
-import { otherLeg, type LegIndex } from '../../../dialog/record.ts';
+import { descriptionFor } from '../../../dialog/sdp/continued-session.ts';
+import { isHeldBy } from '../../../dialog/sdp/holds.ts';
+import { otherLeg, type LegIndex } from '../../../dialog/record/record.ts';
 import { asOffer, directionOf, flat } from '../../../sip/index.ts';
 import type { Runtime } from '../../base/runtime.ts';
 import type { Call } from '../../calls/call.ts';

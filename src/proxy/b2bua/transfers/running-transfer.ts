@@ -1,7 +1,7 @@
-import type { Editable } from '../../../dialog/editable.ts';
-import type { Transfer } from '../../../dialog/transfer-record.ts';
+import type { Editable } from '../../../dialog/record/editable.ts';
+import type { Transfer } from '../../../dialog/record/transfer-record.ts';
 import type { Call } from '../../calls/call.ts';
-import type { Operations } from '../../calls/operations.ts';
+import type { Operations } from '../../calls/operations/operations.ts';
 
 export interface RunningTransferParts {
   readonly operations: Operations;

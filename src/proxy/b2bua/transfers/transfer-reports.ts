@@ -2,21 +2,21 @@
 // the result, which it retries. Afterwards, it removes the transfer from the record, and ends the dialog that is no
 // longer needed.
 
-import { replacementOf, withLeg } from '../../../dialog/either-leg.ts';
-import { takeCSeq } from '../../../dialog/epoch-cseq.ts';
-import { contactOf, type Hop } from '../../../dialog/hop.ts';
-import { buildLegRequest } from '../../../dialog/local-request.ts';
-import type { EditableLeg, EditableRecord, Leg, LegIndex } from '../../../dialog/record.ts';
-import type { Transfer } from '../../../dialog/transfer-record.ts';
+import { replacementOf, withLeg } from '../../../dialog/record/either-leg.ts';
+import { takeCSeq } from '../../../dialog/messages/epoch-cseq.ts';
+import { contactOf, type Hop } from '../../../dialog/addresses/hop.ts';
+import { buildLegRequest } from '../../../dialog/messages/local-request.ts';
+import type { EditableLeg, EditableRecord, Leg, LegIndex } from '../../../dialog/record/record.ts';
+import type { Transfer } from '../../../dialog/record/transfer-record.ts';
 import { forgetLeg } from '../../../policy/replacement/steps.ts';
 import { referrerOf } from '../../../policy/replacement/transfer-steps.ts';
 import type { TimingWheel } from '../../../runtime/timing-wheel.ts';
 import { formatReason, H, reasonPhrase, type HeaderLine } from '../../../sip/index.ts';
 import type { Runtime } from '../../base/runtime.ts';
 import type { Call } from '../../calls/call.ts';
-import type { CallCloser } from '../../calls/call-closer.ts';
+import type { CallCloser } from '../../calls/ending/call-closer.ts';
 import type { CallWriter } from '../../calls/call-writer.ts';
-import type { Operations } from '../../calls/operations.ts';
+import type { Operations } from '../../calls/operations/operations.ts';
 import type { OwnRequests } from '../../calls/own-requests.ts';
 import type { Pacer, Turn } from '../../calls/pacer.ts';
 import type { MeshView } from '../../cluster/mesh-view.ts';

@@ -1,5 +1,5 @@
 import { isLongNumber, type Dialing } from '../../../common/phone-number.ts';
-import { unescaped } from '../../../dialog/uri-number.ts';
+import { unescaped } from '../../../dialog/addresses/uri-number.ts';
 import { DEFAULT_REALM, type AccountSettings } from '../../../schema/config/account-settings.ts';
 import type { ListenerConfig } from '../../../schema/config/proxy-config.ts';
 import { parseUri, splitUser } from '../../../sip/index.ts';

@@ -1,5 +1,5 @@
 import { printable } from '../../../common/printable.ts';
-import { unknownPlaceholders } from '../../../dialog/placeholders.ts';
+import { unknownPlaceholders } from '../../../dialog/rewriting/placeholders.ts';
 import type { ListenerConfig, RouteConfig, TargetConfig } from '../../../schema/config/proxy-config.ts';
 import { blockedRewrites } from './blocked-rewrites.ts';
 import { contactWarnings, registerWarnings, type ListenerContact } from './contact-warnings.ts';

@@ -1,11 +1,11 @@
-import { hasStableContact } from '../../../dialog/hop.ts';
-import { noteUnattended } from '../../../dialog/last-alive.ts';
-import { otherLeg, type LegIndex } from '../../../dialog/record.ts';
+import { hasStableContact } from '../../../dialog/addresses/hop.ts';
+import { noteUnattended } from '../../../dialog/record/last-alive.ts';
+import { otherLeg, type LegIndex } from '../../../dialog/record/record.ts';
 import type { ProxyConfig } from '../../../schema/config/proxy-config.ts';
 import type { Runtime } from '../../base/runtime.ts';
 import { BOTH_LEGS, type Call } from '../call.ts';
 import type { CallWriter } from '../call-writer.ts';
-import type { DialogChecks } from '../dialog-checks.ts';
+import type { DialogChecks } from '../liveness/dialog-checks.ts';
 import type { ClusterAddresses } from '../../cluster/cluster-addresses.ts';
 import { rehomedOf, type RehomedCall } from '../rehoming/rehomed-call.ts';
 import type { NextHops } from '../../routing/next-hop/next-hop.ts';

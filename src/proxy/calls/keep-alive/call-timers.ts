@@ -1,22 +1,22 @@
 // Enforces the deadlines of this pod's calls: session timers (RFC 4028), the maximum duration, the media timeout, and
 // the expiry of subscriptions. It also refreshes legs that need a new connection or gateway, and starts the keep-alive.
 
-import { maxDurationOf } from '../../../dialog/billing.ts';
-import type { DialogRecord, LegIndex } from '../../../dialog/record.ts';
+import { maxDurationOf } from '../../../dialog/record/billing.ts';
+import type { DialogRecord, LegIndex } from '../../../dialog/record/record.ts';
 import { refreshDueAtMs, sessionEndsAtMs } from '../../../dialog/session-timer.ts';
-import { isExpired } from '../../../dialog/subscription.ts';
+import { isExpired } from '../../../dialog/record/subscription.ts';
 import type { ProxyConfig } from '../../../schema/config/proxy-config.ts';
 import { formatReason } from '../../../sip/index.ts';
 import type { Runtime } from '../../base/runtime.ts';
-import type { CallCloser, Ending } from '../call-closer.ts';
+import type { CallCloser, Ending } from '../ending/call-closer.ts';
 import { type Call, BOTH_LEGS } from '../call.ts';
 import type { Calls } from '../call-table.ts';
 import type { CallWriter } from '../call-writer.ts';
-import type { DialogChecks } from '../dialog-checks.ts';
-import type { LostCalls } from '../lost-calls.ts';
+import type { DialogChecks } from '../liveness/dialog-checks.ts';
+import type { LostCalls } from '../ending/lost-calls.ts';
 import type { OwnRequests } from '../own-requests.ts';
 import { peersOf, type Pacer } from '../pacer.ts';
-import type { Gateways } from '../../cluster/reach/gateways.ts';
+import type { GatewayPods } from '../../cluster/reach/gateway-pods.ts';
 import type { MeshView } from '../../cluster/mesh-view.ts';
 import type { Reconnections } from '../../cluster/flows/reconnections.ts';
 import type { SiteReach } from '../../cluster/reach/site-reach.ts';
@@ -24,7 +24,7 @@ import { offersOf } from '../rehoming/call-offers.ts';
 import type { RehomeObserver } from '../rehoming/rehome-observer.ts';
 import type { Rehoming } from '../rehoming/rehoming.ts';
 import type { NextHops } from '../../routing/next-hop/next-hop.ts';
-import type { SilentEndpoints } from '../../routing/health/silent-endpoints.ts';
+import type { SilentEndpoints } from '../../routing/paths/silent-endpoints.ts';
 import { CallRounds } from './call-rounds.ts';
 import { KeepAlive, type KeepAliveParts } from './keep-alive.ts';
 import type { LostConnections } from './lost-connections.ts';
@@ -53,7 +53,7 @@ export interface CallTimerParts {
   readonly closer: CallCloser;
   readonly config: ProxyConfig;
   readonly dialogChecks: DialogChecks;
-  readonly gateways: Gateways;
+  readonly gateways: GatewayPods;
   readonly lostCalls: LostCalls;
   readonly lostConnections: LostConnections;
   readonly mediaWatch: MediaWatch;

@@ -1,18 +1,18 @@
-import { giveUpAcks } from '../../../dialog/open-request.ts';
-import type { LegIndex } from '../../../dialog/record.ts';
+import { giveUpAcks } from '../../../dialog/record/open-request.ts';
+import type { LegIndex } from '../../../dialog/record/record.ts';
 import type { ProxyConfig } from '../../../schema/config/proxy-config.ts';
 import { formatReason } from '../../../sip/index.ts';
 import type { Runtime } from '../../base/runtime.ts';
 import { type Call, type KeepAliveState, BOTH_LEGS } from '../call.ts';
-import type { Ending } from '../call-closer.ts';
+import type { Ending } from '../ending/call-closer.ts';
 import type { Calls } from '../call-table.ts';
 import type { CallWriter } from '../call-writer.ts';
-import type { Answer } from '../cross-check.ts';
-import type { DialogChecks } from '../dialog-checks.ts';
-import type { LostCalls } from '../lost-calls.ts';
+import type { Answer } from '../liveness/cross-check.ts';
+import type { DialogChecks } from '../liveness/dialog-checks.ts';
+import type { LostCalls } from '../ending/lost-calls.ts';
 import type { Pacer } from '../pacer.ts';
 import type { MeshView } from '../../cluster/mesh-view.ts';
-import type { SilentEndpoints } from '../../routing/health/silent-endpoints.ts';
+import type { SilentEndpoints } from '../../routing/paths/silent-endpoints.ts';
 import { CallRounds } from './call-rounds.ts';
 
 /** How long the ACK of a 2xx may take, in ms (RFC 3261 §13.3.1.4: 64*T1). */

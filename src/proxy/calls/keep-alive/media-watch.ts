@@ -1,4 +1,4 @@
-import { mayBeSilent } from '../../../dialog/may-be-silent.ts';
+import { mayBeSilent } from '../../../dialog/sdp/may-be-silent.ts';
 import type { ProxyConfig } from '../../../schema/config/proxy-config.ts';
 import type { Call } from '../call.ts';
 import { QuestionQueue } from '../../media/question-queue.ts';

@@ -1,4 +1,4 @@
-import type { DialogRecord, Leg } from '../../../dialog/record.ts';
+import type { DialogRecord, Leg } from '../../../dialog/record/record.ts';
 import type { Calls } from '../call-table.ts';
 import type { MeshView } from '../../cluster/mesh-view.ts';
 import type { FlowSearch } from '../../routing/location/flow-search.ts';

@@ -1,11 +1,11 @@
-import { changesOf, replacementAt, replacementOf, withLeg } from '../../../dialog/either-leg.ts';
-import { isInDialog, statusOfWait } from '../../../dialog/in-dialog-check.ts';
-import type { EditableLeg, EditableRecord, Leg, LegIndex } from '../../../dialog/record.ts';
+import { changesOf, replacementAt, replacementOf, withLeg } from '../../../dialog/record/either-leg.ts';
+import { isInDialog, statusOfWait } from '../../../dialog/messages/in-dialog-check.ts';
+import type { EditableLeg, EditableRecord, Leg, LegIndex } from '../../../dialog/record/record.ts';
 import { forgetLeg, formerLegsOf } from '../../../policy/replacement/steps.ts';
 import { formatReason, type SipMessage } from '../../../sip/index.ts';
 import { BOTH_LEGS, type Call } from '../call.ts';
 import type { CallWriter } from '../call-writer.ts';
-import type { ByeOptions } from '../owed-byes.ts';
+import type { ByeOptions } from '../ending/owed-byes.ts';
 import type { OwnRequests } from '../own-requests.ts';
 
 /** Tells a server that the caller has not hung up (RFC 3326). */

@@ -3,8 +3,8 @@
 // endpoint accepts, the old server gets a BYE. If it refuses, the call returns to the old server, if there still is
 // one.
 
-import { noteInCall } from '../../../dialog/last-alive.ts';
-import { replacementAt } from '../../../dialog/either-leg.ts';
+import { noteInCall } from '../../../dialog/record/last-alive.ts';
+import { replacementAt } from '../../../dialog/record/either-leg.ts';
 import {
   otherLeg,
   type EditableRecord,
@@ -12,7 +12,7 @@ import {
   type MediaSession,
   type ReplacementCause,
   type Switched,
-} from '../../../dialog/record.ts';
+} from '../../../dialog/record/record.ts';
 import { isTemporary, type RehomeEffect } from '../../../policy/rehoming/index.ts';
 import type { Failure } from '../../../policy/replacement/policy.ts';
 import {
@@ -26,12 +26,12 @@ import type { TimingWheel } from '../../../runtime/timing-wheel.ts';
 import type { Runtime } from '../../base/runtime.ts';
 import type { Call } from '../call.ts';
 import type { CallWriter } from '../call-writer.ts';
-import type { Run } from '../operation-run.ts';
+import type { Run } from '../operations/operation-run.ts';
 import type { OwnRequests } from '../own-requests.ts';
 import { RETRY_MS } from '../pacer.ts';
 import type { ServerCalls } from '../server-calls.ts';
 import { leaveRelayLater } from '../../media/former-relays.ts';
-import { relayOf } from '../../../dialog/relay-address.ts';
+import { relayOf } from '../../../dialog/record/relay-address.ts';
 import type { MediaSessions } from '../../media/media-sessions.ts';
 import { offersOf } from '../rehoming/call-offers.ts';
 import type { Rehoming } from '../rehoming/rehoming.ts';

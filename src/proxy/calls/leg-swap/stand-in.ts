@@ -1,8 +1,8 @@
-import { otherLeg, type LegIndex } from '../../../dialog/record.ts';
+import { otherLeg, type LegIndex } from '../../../dialog/record/record.ts';
 import { takeOwedAcks } from '../../../policy/replacement/steps.ts';
 import type { Call } from '../call.ts';
 import type { CallWriter } from '../call-writer.ts';
-import type { OwedAnswers } from '../owed-answers.ts';
+import type { OwedAnswers } from '../delivery/owed-answers.ts';
 import type { OwnRequests } from '../own-requests.ts';
 import { offersOf } from '../rehoming/call-offers.ts';
 

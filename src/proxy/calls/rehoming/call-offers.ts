@@ -1,8 +1,8 @@
 // The I/O side of re-homes and session refreshes. The pure `RehomeJob` decides which requests a call's endpoints get.
 // `CallOffers` feeds it responses, timeouts and other events, and performs the effects that it returns.
 
-import { isReplaced } from '../../../dialog/in-dialog-check.ts';
-import { otherLeg, type DialogRecord, type LegIndex } from '../../../dialog/record.ts';
+import { isReplaced } from '../../../dialog/messages/in-dialog-check.ts';
+import { otherLeg, type DialogRecord, type LegIndex } from '../../../dialog/record/record.ts';
 import {
   bringsOffer,
   next,
@@ -14,25 +14,25 @@ import {
 import { formatReason, type SipMessage } from '../../../sip/index.ts';
 import type { Decisions } from '../../base/decisions.ts';
 import type { Runtime } from '../../base/runtime.ts';
-import type { AbsentEndpoints } from '../absent-endpoints.ts';
+import type { AbsentEndpoints } from '../delivery/absent-endpoints.ts';
 import { BOTH_LEGS, type Call } from '../call.ts';
-import type { CallCloser, Ending } from '../call-closer.ts';
+import type { CallCloser, Ending } from '../ending/call-closer.ts';
 import type { Calls } from '../call-table.ts';
 import type { CallWriter } from '../call-writer.ts';
-import type { LateByes } from '../late-byes.ts';
-import type { LostCalls } from '../lost-calls.ts';
-import type { Run } from '../operation-run.ts';
-import type { OwnOffers } from '../operation-slot.ts';
-import type { Operations } from '../operations.ts';
-import type { OwedResponses } from '../owed-responses.ts';
+import type { LateByes } from '../ending/late-byes.ts';
+import type { LostCalls } from '../ending/lost-calls.ts';
+import type { Run } from '../operations/operation-run.ts';
+import type { OwnOffers } from '../operations/operation-slot.ts';
+import type { Operations } from '../operations/operations.ts';
+import type { OwedResponses } from '../delivery/owed-responses.ts';
 import type { OwnRequests } from '../own-requests.ts';
 import type { Pacer, Turn } from '../pacer.ts';
-import type { Gateways } from '../../cluster/reach/gateways.ts';
+import type { GatewayPods } from '../../cluster/reach/gateway-pods.ts';
 import type { MeshView } from '../../cluster/mesh-view.ts';
 import type { SiteReach } from '../../cluster/reach/site-reach.ts';
 import type { MediaSessions } from '../../media/media-sessions.ts';
 import type { NextHops } from '../../routing/next-hop/next-hop.ts';
-import type { SilentEndpoints } from '../../routing/health/silent-endpoints.ts';
+import type { SilentEndpoints } from '../../routing/paths/silent-endpoints.ts';
 import type { Flow } from '../../transport/flow.ts';
 import type { Listeners } from '../../transport/listeners.ts';
 import type { ReachedPeers } from './reached-peers.ts';
@@ -45,7 +45,7 @@ export interface CallOfferParts {
   readonly absent: AbsentEndpoints;
   readonly calls: Calls;
   readonly closer: CallCloser;
-  readonly gateways: Gateways;
+  readonly gateways: GatewayPods;
   readonly lateByes: LateByes;
   readonly listeners: Listeners;
   readonly lostCalls: LostCalls;

@@ -1,8 +1,8 @@
-import type { LegIndex } from '../../../dialog/record.ts';
+import type { LegIndex } from '../../../dialog/record/record.ts';
 import type { Call } from '../call.ts';
 import type { CallWriter } from '../call-writer.ts';
-import type { Answer } from '../cross-check.ts';
-import type { DialogChecks } from '../dialog-checks.ts';
+import type { Answer } from '../liveness/cross-check.ts';
+import type { DialogChecks } from '../liveness/dialog-checks.ts';
 import { peersOf, type Pacer, type Turn } from '../pacer.ts';
 import type { MeshView } from '../../cluster/mesh-view.ts';
 

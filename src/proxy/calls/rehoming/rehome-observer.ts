@@ -1,6 +1,6 @@
 import type { RehomeEffect } from '../../../policy/rehoming/index.ts';
 import type { Call } from '../call.ts';
-import type { Ending } from '../call-closer.ts';
+import type { Ending } from '../ending/call-closer.ts';
 
 /** Observes how the calls of one shard are re-homed. */
 export interface RehomeObserver {

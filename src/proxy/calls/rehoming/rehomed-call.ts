@@ -2,10 +2,10 @@
 // refused, was unreachable, dropped the call, or still sends to a former pod. The outcomes go to `PeerOutcomes`.
 
 import { formatHostPort } from '../../../common/host-port.ts';
-import { hasStableContact } from '../../../dialog/hop.ts';
-import { peerOf } from '../../../dialog/peer-of.ts';
-import type { LegIndex } from '../../../dialog/record.ts';
-import { publicPartOf } from '../../../dialog/token.ts';
+import { hasStableContact } from '../../../dialog/addresses/hop.ts';
+import { peerOf } from '../../../dialog/record/peer-of.ts';
+import type { LegIndex } from '../../../dialog/record/record.ts';
+import { publicPartOf } from '../../../dialog/addresses/token.ts';
 import type { RehomeEffect } from '../../../policy/rehoming/index.ts';
 import type { ProxyConfig } from '../../../schema/config/proxy-config.ts';
 import type { FollowResult } from '../../../schema/reports/rehome-outcome.ts';

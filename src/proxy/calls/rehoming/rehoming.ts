@@ -1,5 +1,5 @@
-import { isBusy } from '../../../dialog/open-request.ts';
-import type { DialogRecord, LegIndex } from '../../../dialog/record.ts';
+import { isBusy } from '../../../dialog/record/open-request.ts';
+import type { DialogRecord, LegIndex } from '../../../dialog/record/record.ts';
 import {
   createJob,
   legsAway,
@@ -11,8 +11,8 @@ import type { ProxyConfig } from '../../../schema/config/proxy-config.ts';
 import { EDIT } from '../../base/edit-key.ts';
 import type { Runtime } from '../../base/runtime.ts';
 import type { Call } from '../call.ts';
-import type { Ending } from '../call-closer.ts';
-import type { Answer } from '../cross-check.ts';
+import type { Ending } from '../ending/call-closer.ts';
+import type { Answer } from '../liveness/cross-check.ts';
 import type { MeshView } from '../../cluster/mesh-view.ts';
 import type { MediaSessions } from '../../media/media-sessions.ts';
 import type { KnownTargets } from '../../transport/known-targets.ts';

@@ -1,5 +1,5 @@
-import { mayBeSilent } from '../../../dialog/may-be-silent.ts';
-import { otherLeg, type DialogRecord, type LegIndex } from '../../../dialog/record.ts';
+import { mayBeSilent } from '../../../dialog/sdp/may-be-silent.ts';
+import { otherLeg, type DialogRecord, type LegIndex } from '../../../dialog/record/record.ts';
 import { sessionEndsAtMs } from '../../../dialog/session-timer.ts';
 import type { Cdr, CdrCause } from '../../../schema/reports/cdr.ts';
 import type { Diagnosis } from '../../../schema/reports/diagnoses.ts';

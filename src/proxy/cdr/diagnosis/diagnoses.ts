@@ -1,9 +1,9 @@
 import { flat } from '../../../common/flat.ts';
 import { formatHostPort } from '../../../common/host-port.ts';
 import { SECOND_MS } from '../../../common/time-units.ts';
-import { firstCallerOf } from '../../../dialog/either-leg.ts';
-import { peerOf } from '../../../dialog/peer-of.ts';
-import { otherLeg, type DialogRecord, type Leg } from '../../../dialog/record.ts';
+import { firstCallerOf } from '../../../dialog/record/either-leg.ts';
+import { peerOf } from '../../../dialog/record/peer-of.ts';
+import { otherLeg, type DialogRecord, type Leg } from '../../../dialog/record/record.ts';
 import type { Cdr } from '../../../schema/reports/cdr.ts';
 import { diagnosisText, faultOf, type CallStep, type Diagnosis } from '../../../schema/reports/diagnoses.ts';
 import type { Runtime } from '../../base/runtime.ts';

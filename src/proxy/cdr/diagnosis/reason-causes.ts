@@ -1,7 +1,7 @@
 import type { Diagnosis } from '../../../schema/reports/diagnoses.ts';
 import { reasonCause } from '../../../sip/index.ts';
 
-/** The causes of ITU-T Q.850 that are about one subscriber. Gateways send them with all kinds of status codes. */
+/** The causes of ITU-T Q.850 that are about one subscriber. GatewayPods send them with all kinds of status codes. */
 const OF_SUBSCRIBER: ReadonlyMap<number, Diagnosis> = new Map([
   [1, 'wrong_number'],
   [17, 'busy'],

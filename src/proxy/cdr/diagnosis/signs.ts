@@ -1,4 +1,4 @@
-import type { LegIndex } from '../../../dialog/record.ts';
+import type { LegIndex } from '../../../dialog/record/record.ts';
 import type { Diagnosis, Suspect } from '../../../schema/reports/diagnoses.ts';
 
 /** The fields of a CDR that say how its call went. */

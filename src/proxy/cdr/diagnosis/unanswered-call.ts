@@ -1,5 +1,5 @@
-import type { FailedAttempt } from '../../../dialog/billing-record.ts';
-import type { DialogRecord } from '../../../dialog/record.ts';
+import type { FailedAttempt } from '../../../dialog/record/billing-record.ts';
+import type { DialogRecord } from '../../../dialog/record/record.ts';
 import type { Cdr } from '../../../schema/reports/cdr.ts';
 import type { Diagnosis } from '../../../schema/reports/diagnoses.ts';
 import { subscriberCauseIn } from './reason-causes.ts';

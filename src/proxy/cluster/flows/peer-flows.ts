@@ -1,11 +1,11 @@
 import { BoundedMap } from '../../../common/bounded-map.ts';
 import { isSecure } from '../../../common/transport.ts';
-import { hasStableContact } from '../../../dialog/hop.ts';
-import type { Leg } from '../../../dialog/record.ts';
+import { hasStableContact } from '../../../dialog/addresses/hop.ts';
+import type { Leg } from '../../../dialog/record/record.ts';
 import { flowTo, type Flow } from '../../transport/flow.ts';
 import { pathKey, type Path } from '../../transport/path.ts';
 import type { SipConnections } from '../../transport/sockets.ts';
-import type { Gateways } from '../reach/gateways.ts';
+import type { GatewayPods } from '../reach/gateway-pods.ts';
 import type { MeshView } from '../mesh-view.ts';
 import { deviceNamesOf, serverNamesOf } from './peer-names.ts';
 
@@ -29,7 +29,7 @@ interface KnownFlow {
 
 export interface PeerFlowsParts {
   readonly connections: SipConnections;
-  readonly gateways: Gateways;
+  readonly gateways: GatewayPods;
   readonly mesh: MeshView;
   readonly monotonicMs: () => number;
 }

@@ -6,8 +6,8 @@
 import { isIP } from 'node:net';
 import { canonicalHost } from '../../../common/ip-address.ts';
 import { defaultPort, isSecure } from '../../../common/transport.ts';
-import type { Leg, PeerAddress } from '../../../dialog/record.ts';
-import { nextHopUri } from '../../../dialog/route-set.ts';
+import type { Leg, PeerAddress } from '../../../dialog/record/record.ts';
+import { nextHopUri } from '../../../dialog/messages/route-set.ts';
 import {
   H,
   headerParam,

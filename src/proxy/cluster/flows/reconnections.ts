@@ -1,8 +1,8 @@
 import { Tally } from '../../../common/tally.ts';
 import { isSecure } from '../../../common/transport.ts';
-import type { EditableLeg, Leg } from '../../../dialog/record.ts';
+import type { EditableLeg, Leg } from '../../../dialog/record/record.ts';
 import { flowTo, type Flow } from '../../transport/flow.ts';
-import type { Gateways } from '../reach/gateways.ts';
+import type { GatewayPods } from '../reach/gateway-pods.ts';
 import type { MeshView } from '../mesh-view.ts';
 import type { PeerFlows } from './peer-flows.ts';
 import { aorsOf, deviceName, flowMark } from './peer-names.ts';
@@ -39,13 +39,13 @@ export interface ReconnectionsParts {
  */
 export class Reconnections {
   readonly #parts: ReconnectionsParts;
-  readonly #gateways: Gateways;
+  readonly #gateways: GatewayPods;
   /** The reconnections by the key of the old connection; the oldest come first. */
   readonly #known = new Map<string, { aors: string[]; from: Flow; to: Flow; untilMs: number }>();
   /** Number of old connections by address. All legs are checked every second, and this rules most out without building a key. */
   readonly #byAddress = new Tally();
 
-  constructor(parts: ReconnectionsParts, gateways: Gateways) {
+  constructor(parts: ReconnectionsParts, gateways: GatewayPods) {
     this.#parts = parts;
     this.#gateways = gateways;
   }

@@ -1,6 +1,6 @@
 import { fnv1a } from '../../../common/fnv.ts';
 import { sortedBy } from '../../../common/order.ts';
-import type { Leg } from '../../../dialog/record.ts';
+import type { Leg } from '../../../dialog/record/record.ts';
 import { flowTo, type Flow } from '../../transport/flow.ts';
 import { isBound } from '../../transport/path.ts';
 import type { LeavingPods } from '../leaving-pods.ts';
@@ -21,7 +21,7 @@ export interface LocalGatewaysParts {
   readonly serviceStates: ServiceStates;
 }
 
-/** The part of `Gateways` that chooses the pod of this site through which a server is reached while the path to it is broken (protocol §12). */
+/** The part of `GatewayPods` that chooses the pod of this site through which a server is reached while the path to it is broken (protocol §12). */
 export class LocalGateways {
   readonly #parts: LocalGatewaysParts;
 

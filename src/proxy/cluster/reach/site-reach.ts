@@ -1,4 +1,4 @@
-import type { DialogRecord, Leg, LegIndex } from '../../../dialog/record.ts';
+import type { DialogRecord, Leg, LegIndex } from '../../../dialog/record/record.ts';
 import { LONGEST_OUTAGE_MS, TAKEOVER_AFTER_MS } from '../../../mesh/protocol/index.ts';
 import type { ProxyConfig } from '../../../schema/config/proxy-config.ts';
 import { distanceOf } from '../../../policy/sites/distance.ts';

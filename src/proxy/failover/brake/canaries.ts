@@ -1,5 +1,5 @@
 import { sortedBy } from '../../../common/order.ts';
-import { publicPartOf } from '../../../dialog/token.ts';
+import { publicPartOf } from '../../../dialog/addresses/token.ts';
 import type { Runtime } from '../../base/runtime.ts';
 import type { Call } from '../../calls/call.ts';
 import type { LeavingPods } from '../../cluster/leaving-pods.ts';

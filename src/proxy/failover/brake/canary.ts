@@ -1,6 +1,6 @@
-import { publicPartOf } from '../../../dialog/token.ts';
+import { publicPartOf } from '../../../dialog/addresses/token.ts';
 import type { RehomeOutcome } from '../../../schema/reports/rehome-outcome.ts';
-import { peerOf } from '../../../dialog/peer-of.ts';
+import { peerOf } from '../../../dialog/record/peer-of.ts';
 import type { Call } from '../../calls/call.ts';
 import {
   DECIDING_CALLS,

@@ -1,12 +1,12 @@
 import { formatHostPort } from '../../../common/host-port.ts';
-import { peerOf } from '../../../dialog/peer-of.ts';
-import type { LegIndex } from '../../../dialog/record.ts';
-import { publicPartOf } from '../../../dialog/token.ts';
+import { peerOf } from '../../../dialog/record/peer-of.ts';
+import type { LegIndex } from '../../../dialog/record/record.ts';
+import { publicPartOf } from '../../../dialog/addresses/token.ts';
 import type { RehomeOutcome } from '../../../schema/reports/rehome-outcome.ts';
 import type { Runtime } from '../../base/runtime.ts';
 import { SilenceTimer } from '../../base/silence-timer.ts';
 import { BOTH_LEGS, type Call } from '../../calls/call.ts';
-import type { Answer } from '../../calls/cross-check.ts';
+import type { Answer } from '../../calls/liveness/cross-check.ts';
 import { peersOf, type Turn } from '../../calls/pacer.ts';
 import type { CounterCheckParts } from '../../calls/rehoming/counter-check.ts';
 import type { PeerOutcomes } from '../../calls/rehoming/peer-outcomes.ts';

@@ -1,8 +1,8 @@
-import { changeShard } from '../../../dialog/epoch-cseq.ts';
+import { changeShard } from '../../../dialog/messages/epoch-cseq.ts';
 import type { Call } from '../../calls/call.ts';
 import type { CallWriter } from '../../calls/call-writer.ts';
 import type { CopyOutcome, CopyWaits } from '../../calls/copy-waits.ts';
-import type { Operations } from '../../calls/operations.ts';
+import type { Operations } from '../../calls/operations/operations.ts';
 import type { MeshView } from '../../cluster/mesh-view.ts';
 import type { ShardTable } from '../../cluster/placement.ts';
 import type { SiteReach } from '../../cluster/reach/site-reach.ts';

@@ -1,6 +1,6 @@
-import type { DialogRecord, EditableRecord } from '../../../dialog/record.ts';
-import { decodeRecord } from '../../../dialog/snapshot.ts';
-import type { CallCloser } from '../../calls/call-closer.ts';
+import type { DialogRecord, EditableRecord } from '../../../dialog/record/record.ts';
+import { decodeRecord } from '../../../dialog/record/snapshot.ts';
+import type { CallCloser } from '../../calls/ending/call-closer.ts';
 import type { MeshView } from '../../cluster/mesh-view.ts';
 import { isBehind, type MovedCalls } from '../takeover/moved-calls.ts';
 import type { OwnerChanges } from '../takeover/owner-changes.ts';

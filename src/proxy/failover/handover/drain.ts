@@ -1,6 +1,6 @@
 // The shutdown of a pod, from the signal until the process may exit. `Drain.run` has the steps in order.
 
-import type { DialogRecord } from '../../../dialog/record.ts';
+import type { DialogRecord } from '../../../dialog/record/record.ts';
 import type { OwnRegistration } from '../../../policy/leaving/may-leave.ts';
 import type { ProxyConfig } from '../../../schema/config/proxy-config.ts';
 import type { SiteDrainStatus } from '../../../schema/reports/pod-report.ts';

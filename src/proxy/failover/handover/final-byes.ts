@@ -1,7 +1,7 @@
-import type { LegIndex } from '../../../dialog/record.ts';
+import type { LegIndex } from '../../../dialog/record/record.ts';
 import { formatReason } from '../../../sip/index.ts';
 import type { Runtime } from '../../base/runtime.ts';
-import type { CallCloser, Ending } from '../../calls/call-closer.ts';
+import type { CallCloser, Ending } from '../../calls/ending/call-closer.ts';
 import { BOTH_LEGS, type Call } from '../../calls/call.ts';
 import type { Pacer, Turn } from '../../calls/pacer.ts';
 import type { MeshView } from '../../cluster/mesh-view.ts';

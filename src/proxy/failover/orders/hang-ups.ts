@@ -1,11 +1,11 @@
 import { BoundedMap } from '../../../common/bounded-map.ts';
 import { fnv1a } from '../../../common/fnv.ts';
 import { hex32 } from '../../../common/hex.ts';
-import { firstCallerOf } from '../../../dialog/either-leg.ts';
-import type { DialogRecord } from '../../../dialog/record.ts';
+import { firstCallerOf } from '../../../dialog/record/either-leg.ts';
+import type { DialogRecord } from '../../../dialog/record/record.ts';
 import { formatReason } from '../../../sip/index.ts';
 import type { Runtime } from '../../base/runtime.ts';
-import type { CallCloser, Ending } from '../../calls/call-closer.ts';
+import type { CallCloser, Ending } from '../../calls/ending/call-closer.ts';
 import type { Call } from '../../calls/call.ts';
 import type { Calls } from '../../calls/call-table.ts';
 import { peersOf, type Pacer, type Turn } from '../../calls/pacer.ts';

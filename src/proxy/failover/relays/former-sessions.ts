@@ -1,4 +1,4 @@
-import type { RelayAddress } from '../../../dialog/relay-address.ts';
+import type { RelayAddress } from '../../../dialog/record/relay-address.ts';
 import { BOTH_LEGS, type Call } from '../../calls/call.ts';
 import type { AudioChecks } from '../../media/audio-checks.ts';
 import { FORMER_MS, leaveRelay, type FormerRelaysParts } from '../../media/former-relays.ts';

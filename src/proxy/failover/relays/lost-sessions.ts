@@ -1,5 +1,5 @@
 import type { Call } from '../../calls/call.ts';
-import { relayOf } from '../../../dialog/relay-address.ts';
+import { relayOf } from '../../../dialog/record/relay-address.ts';
 import type { Calls } from '../../calls/call-table.ts';
 import type { MediaSessions } from '../../media/media-sessions.ts';
 import type { MediaRelays } from '../../media/relays.ts';

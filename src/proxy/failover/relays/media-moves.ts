@@ -1,8 +1,8 @@
 // Decides which calls have to change their media relay, and starts those moves: at once for a call that has lost its
 // relay, and through `PlannedMoves` for a call whose relay is being emptied.
 
-import type { Leg } from '../../../dialog/record.ts';
-import { relayOf, type RelayAddress } from '../../../dialog/relay-address.ts';
+import type { Leg } from '../../../dialog/record/record.ts';
+import { relayOf, type RelayAddress } from '../../../dialog/record/relay-address.ts';
 import type { Runtime } from '../../base/runtime.ts';
 import type { Call } from '../../calls/call.ts';
 import type { Calls } from '../../calls/call-table.ts';

@@ -1,6 +1,6 @@
-import { mayBeSilent } from '../../../dialog/may-be-silent.ts';
-import type { LegIndex } from '../../../dialog/record.ts';
-import type { RelayAddress } from '../../../dialog/relay-address.ts';
+import { mayBeSilent } from '../../../dialog/sdp/may-be-silent.ts';
+import type { LegIndex } from '../../../dialog/record/record.ts';
+import type { RelayAddress } from '../../../dialog/record/relay-address.ts';
 import { BOTH_LEGS, type Call } from '../../calls/call.ts';
 import type { AudioChecks, Receptions } from '../../media/audio-checks.ts';
 

@@ -1,9 +1,9 @@
-import { mayBeSilent } from '../../../dialog/may-be-silent.ts';
-import { peerOf } from '../../../dialog/peer-of.ts';
+import { mayBeSilent } from '../../../dialog/sdp/may-be-silent.ts';
+import { peerOf } from '../../../dialog/record/peer-of.ts';
 import { BoundedMap } from '../../../common/bounded-map.ts';
 import { groupBy } from '../../../common/group-by.ts';
-import type { LegIndex } from '../../../dialog/record.ts';
-import { relayOf } from '../../../dialog/relay-address.ts';
+import type { LegIndex } from '../../../dialog/record/record.ts';
+import { relayOf } from '../../../dialog/record/relay-address.ts';
 import type { Runtime } from '../../base/runtime.ts';
 import { BOTH_LEGS, type Call } from '../../calls/call.ts';
 import type { AudioChecks, Reception } from '../../media/audio-checks.ts';

@@ -1,8 +1,8 @@
 // The state machine for the planned move of one call to another media relay. Its states are `preparing` (listening at
 // the former relay), `offered` (re-INVITEs are out), `returning` (undoing a failed move) and `over`.
 
-import type { LegIndex, MediaSession } from '../../../dialog/record.ts';
-import { relayOf, type RelayAddress } from '../../../dialog/relay-address.ts';
+import type { LegIndex, MediaSession } from '../../../dialog/record/record.ts';
+import { relayOf, type RelayAddress } from '../../../dialog/record/relay-address.ts';
 import type { RehomeEffect } from '../../../policy/rehoming/index.ts';
 import { BOTH_LEGS, type Call } from '../../calls/call.ts';
 import { nameOfRelay } from '../../media/relay-client.ts';

@@ -1,6 +1,6 @@
 import { groupBy } from '../../../common/group-by.ts';
-import type { MediaSession } from '../../../dialog/record.ts';
-import { relayOf, type RelayAddress } from '../../../dialog/relay-address.ts';
+import type { MediaSession } from '../../../dialog/record/record.ts';
+import { relayOf, type RelayAddress } from '../../../dialog/record/relay-address.ts';
 import type { Call } from '../../calls/call.ts';
 import type { SiteReach } from '../../cluster/reach/site-reach.ts';
 import { nameOfRelay } from '../../media/relay-client.ts';

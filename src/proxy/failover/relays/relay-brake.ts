@@ -1,5 +1,5 @@
-import { peerOf } from '../../../dialog/peer-of.ts';
-import type { RelayAddress } from '../../../dialog/relay-address.ts';
+import { peerOf } from '../../../dialog/record/peer-of.ts';
+import type { RelayAddress } from '../../../dialog/record/relay-address.ts';
 import type { ProxyConfig } from '../../../schema/config/proxy-config.ts';
 import type { Runtime } from '../../base/runtime.ts';
 import type { Call } from '../../calls/call.ts';

@@ -1,5 +1,5 @@
-import { hasNewEndpoint } from '../../../dialog/continued-session.ts';
-import { otherLeg, type DialogRecord, type Leg, type LegIndex } from '../../../dialog/record.ts';
+import { hasNewEndpoint } from '../../../dialog/sdp/continued-session.ts';
+import { otherLeg, type DialogRecord, type Leg, type LegIndex } from '../../../dialog/record/record.ts';
 
 /*
  * SRTP authenticates each packet with the number of times that its sequence number has rolled over, which is never sent (RFC 3711 §3.3.1).

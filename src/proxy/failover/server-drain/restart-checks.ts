@@ -1,12 +1,12 @@
 import { memoised } from '../../../common/memoised.ts';
-import type { Leg, LegIndex } from '../../../dialog/record.ts';
+import type { Leg, LegIndex } from '../../../dialog/record/record.ts';
 import { RepeatedTask } from '../../../runtime/repeated-task.ts';
 import { DEFAULT_PROBE } from '../../../schema/config/proxy-config.ts';
 import type { Runtime } from '../../base/runtime.ts';
 import type { Call } from '../../calls/call.ts';
-import type { Answer } from '../../calls/cross-check.ts';
-import type { DialogChecks } from '../../calls/dialog-checks.ts';
-import type { LostCalls } from '../../calls/lost-calls.ts';
+import type { Answer } from '../../calls/liveness/cross-check.ts';
+import type { DialogChecks } from '../../calls/liveness/dialog-checks.ts';
+import type { LostCalls } from '../../calls/ending/lost-calls.ts';
 import type { PingMethod } from '../../calls/own-requests.ts';
 import type { ServerCalls } from '../../calls/server-calls.ts';
 import type { Server } from '../../routing/targets/server.ts';

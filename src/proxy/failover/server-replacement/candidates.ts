@@ -1,6 +1,6 @@
 import { formatHostPort } from '../../../common/host-port.ts';
-import type { CalleeStart } from '../../../dialog/call-start.ts';
-import type { LegIndex, ReplacementCause } from '../../../dialog/record.ts';
+import type { CalleeStart } from '../../../dialog/record/call-start.ts';
+import type { LegIndex, ReplacementCause } from '../../../dialog/record/record.ts';
 import { uriAtNewServer } from '../../../policy/replacement/request-uri.ts';
 import type { Call } from '../../calls/call.ts';
 import type { SiteReach } from '../../cluster/reach/site-reach.ts';

@@ -1,9 +1,9 @@
-import { replacementOf } from '../../../dialog/either-leg.ts';
-import { noteFormats } from '../../../dialog/offered-formats.ts';
-import { noteAliases } from '../../../dialog/peer-capabilities.ts';
-import type { Consent, EditableRecord, LegIndex } from '../../../dialog/record.ts';
-import { noteRemoteCSeq } from '../../../dialog/skipped-cseqs.ts';
-import { withholdsIdentity } from '../../../dialog/withheld-identity.ts';
+import { replacementOf } from '../../../dialog/record/either-leg.ts';
+import { noteFormats } from '../../../dialog/sdp/offered-formats.ts';
+import { noteAliases } from '../../../dialog/record/peer-capabilities.ts';
+import type { Consent, EditableRecord, LegIndex } from '../../../dialog/record/record.ts';
+import { noteRemoteCSeq } from '../../../dialog/messages/skipped-cseqs.ts';
+import { withholdsIdentity } from '../../../dialog/privacy/withheld-identity.ts';
 import {
   consentIn,
   hasLongKey,

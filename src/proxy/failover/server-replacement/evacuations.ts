@@ -1,4 +1,4 @@
-import { otherLeg, type Leg, type LegIndex } from '../../../dialog/record.ts';
+import { otherLeg, type Leg, type LegIndex } from '../../../dialog/record/record.ts';
 import { RepeatedTask } from '../../../runtime/repeated-task.ts';
 import type { TimingWheel } from '../../../runtime/timing-wheel.ts';
 import { BOTH_LEGS, type Call } from '../../calls/call.ts';

@@ -1,4 +1,4 @@
-import type { LegIndex } from '../../../dialog/record.ts';
+import type { LegIndex } from '../../../dialog/record/record.ts';
 import type { ReplacementPolicy } from '../../../policy/replacement/policy.ts';
 import type { TargetConfig } from '../../../schema/config/proxy-config.ts';
 import type { Call } from '../../calls/call.ts';

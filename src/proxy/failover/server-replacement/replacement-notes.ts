@@ -1,6 +1,6 @@
 import { formatHostPort } from '../../../common/host-port.ts';
-import { replacementAt } from '../../../dialog/either-leg.ts';
-import type { DialogRecord, Leg, LegIndex, ReplacementCause } from '../../../dialog/record.ts';
+import { replacementAt } from '../../../dialog/record/either-leg.ts';
+import type { DialogRecord, Leg, LegIndex, ReplacementCause } from '../../../dialog/record/record.ts';
 import { FAILURES, type Failure } from '../../../policy/replacement/policy.ts';
 import type { AttemptFailure } from '../../../policy/replacement/search.ts';
 import type { Runtime } from '../../base/runtime.ts';

@@ -1,10 +1,10 @@
 // Performs the search for a replacement server (protocol §10). Each attempt chooses a server, waits for its turn at the
 // pacer, prepares the media relay, sends the INVITE, and gives the relay the answer. `nextStep` decides what is due.
 
-import type { CalleeStart } from '../../../dialog/call-start.ts';
-import { replacementAt, replacementOf } from '../../../dialog/either-leg.ts';
-import { otherLeg, type LegIndex, type PeerAddress } from '../../../dialog/record.ts';
-import { offerForNewServer } from '../../../dialog/server-offer.ts';
+import type { CalleeStart } from '../../../dialog/record/call-start.ts';
+import { replacementAt, replacementOf } from '../../../dialog/record/either-leg.ts';
+import { otherLeg, type LegIndex, type PeerAddress } from '../../../dialog/record/record.ts';
+import { offerForNewServer } from '../../../dialog/sdp/server-offer.ts';
 import { consentIn } from '../../../policy/replacement/consent.ts';
 import {
   answeredDraft,
@@ -23,11 +23,11 @@ import {
 import { noteCalling, type NewServer } from '../../../policy/replacement/steps.ts';
 import type { BalanceTurns } from '../../b2bua/server-load/balance-turns.ts';
 import type { Call } from '../../calls/call.ts';
-import type { Run } from '../../calls/operation-run.ts';
+import type { Run } from '../../calls/operations/operation-run.ts';
 import type { Pacer, Turn } from '../../calls/pacer.ts';
 import { leaveRelay, type FormerRelaysParts } from '../../media/former-relays.ts';
 import type { NewServers, NextRelay, ServerDescriptions } from '../../media/new-servers.ts';
-import { relayOf } from '../../../dialog/relay-address.ts';
+import { relayOf } from '../../../dialog/record/relay-address.ts';
 import { dependsOnCalls } from '../../routing/balancer/balance-key.ts';
 import type { Candidates } from './candidates.ts';
 import type { ReplacementNotes } from './replacement-notes.ts';

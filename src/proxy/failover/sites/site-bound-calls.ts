@@ -1,5 +1,5 @@
-import type { DialogRecord } from '../../../dialog/record.ts';
-import { bindingOf, boundSites } from '../../../dialog/site-binding.ts';
+import type { DialogRecord } from '../../../dialog/record/record.ts';
+import { bindingOf, boundSites } from '../../../dialog/record/site-binding.ts';
 import { NO_SITE } from '../../../policy/sites/view.ts';
 import type { Sites } from '../../base/sites.ts';
 import type { Call } from '../../calls/call.ts';

@@ -1,10 +1,10 @@
-import type { Leg } from '../../../dialog/record.ts';
+import type { Leg } from '../../../dialog/record/record.ts';
 import { isWorthLeaving, type PodFault, type Stakes } from '../../../policy/reach/stepping-back.ts';
 import { BOTH_LEGS, type Call } from '../../calls/call.ts';
 import type { Core } from '../../calls/core.ts';
 import type { Dependency } from '../../cluster/pod-message.ts';
 import type { ReachRow } from '../../cluster/reach/reach-table.ts';
-import type { ComparedPath } from '../../routing/health/path-comparisons.ts';
+import type { ComparedPath } from '../../routing/paths/path-comparisons.ts';
 import type { Successors } from '../takeover/successors.ts';
 import type { MoveBrake } from '../brake/move-brake.ts';
 import { flowTo } from '../../transport/flow.ts';

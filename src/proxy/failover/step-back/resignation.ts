@@ -1,4 +1,4 @@
-import { hasStableContact } from '../../../dialog/hop.ts';
+import { hasStableContact } from '../../../dialog/addresses/hop.ts';
 import type { MeshReport } from '../../../mesh/protocol/index.ts';
 import { RepeatedTask } from '../../../runtime/repeated-task.ts';
 import type { Core } from '../../calls/core.ts';

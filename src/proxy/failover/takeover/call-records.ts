@@ -1,4 +1,4 @@
-import { encodeRecord } from '../../../dialog/snapshot.ts';
+import { encodeRecord } from '../../../dialog/record/snapshot.ts';
 import type { ReplicatedRecord } from '../../../mesh/protocol/index.ts';
 import type { Calls } from '../../calls/call-table.ts';
 import type { MeshView } from '../../cluster/mesh-view.ts';

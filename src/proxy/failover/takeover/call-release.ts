@@ -1,7 +1,7 @@
 import { RepeatedTask } from '../../../runtime/repeated-task.ts';
 import type { Runtime } from '../../base/runtime.ts';
 import type { Call } from '../../calls/call.ts';
-import type { CallCloser } from '../../calls/call-closer.ts';
+import type { CallCloser } from '../../calls/ending/call-closer.ts';
 import type { Calls } from '../../calls/call-table.ts';
 import type { CallWriter } from '../../calls/call-writer.ts';
 import type { CdrWriter } from '../../cdr/cdr-writer.ts';

@@ -2,25 +2,25 @@
 // pod still relays or finishes it. Its re-homing may have to wait for an exchange that is open here or at its former
 // owner.
 
-import { takeOverRecord } from '../../../dialog/epoch-cseq.ts';
-import { noteFormerPods } from '../../../dialog/former-pods.ts';
-import { noteUnattended } from '../../../dialog/last-alive.ts';
-import { isBusy } from '../../../dialog/open-request.ts';
-import type { DialogRecord, EditableRecord, Leg, OpenRequest } from '../../../dialog/record.ts';
-import { decodeRecord } from '../../../dialog/snapshot.ts';
-import { publicPartOf } from '../../../dialog/token.ts';
+import { takeOverRecord } from '../../../dialog/messages/epoch-cseq.ts';
+import { noteFormerPods } from '../../../dialog/record/former-pods.ts';
+import { noteUnattended } from '../../../dialog/record/last-alive.ts';
+import { isBusy } from '../../../dialog/record/open-request.ts';
+import type { DialogRecord, EditableRecord, Leg, OpenRequest } from '../../../dialog/record/record.ts';
+import { decodeRecord } from '../../../dialog/record/snapshot.ts';
+import { publicPartOf } from '../../../dialog/addresses/token.ts';
 import { isNewer, type ReplicatedRecord as MeshCopy } from '../../../mesh/protocol/index.ts';
 import { RepeatedTask } from '../../../runtime/repeated-task.ts';
 import type { Runtime } from '../../base/runtime.ts';
 import type { Call } from '../../calls/call.ts';
-import type { CallCloser } from '../../calls/call-closer.ts';
+import type { CallCloser } from '../../calls/ending/call-closer.ts';
 import type { Calls } from '../../calls/call-table.ts';
 import type { CallWriter } from '../../calls/call-writer.ts';
 import { FORMER_OWNER_MS, type FormerCalls } from '../../calls/former-calls.ts';
-import type { LateByes } from '../../calls/late-byes.ts';
-import type { Operations } from '../../calls/operations.ts';
-import type { OwedResponses } from '../../calls/owed-responses.ts';
-import type { ServiceGaps } from '../../calls/service-gaps.ts';
+import type { LateByes } from '../../calls/ending/late-byes.ts';
+import type { Operations } from '../../calls/operations/operations.ts';
+import type { OwedResponses } from '../../calls/delivery/owed-responses.ts';
+import type { ServiceGaps } from '../../calls/ending/service-gaps.ts';
 import type { ClusterAddresses } from '../../cluster/cluster-addresses.ts';
 import type { MeshView } from '../../cluster/mesh-view.ts';
 import type { RecordCopy } from '../../cluster/pod-message.ts';

@@ -1,9 +1,9 @@
 import { isWebSocket } from '../../../common/transport.ts';
-import type { EditableRecord } from '../../../dialog/record.ts';
+import type { EditableRecord } from '../../../dialog/record/record.ts';
 import type { Runtime } from '../../base/runtime.ts';
 import { SilenceTimer } from '../../base/silence-timer.ts';
-import type { DialogChecks } from '../../calls/dialog-checks.ts';
-import type { Gateways } from '../../cluster/reach/gateways.ts';
+import type { DialogChecks } from '../../calls/liveness/dialog-checks.ts';
+import type { GatewayPods } from '../../cluster/reach/gateway-pods.ts';
 import type { MeshView } from '../../cluster/mesh-view.ts';
 import type { StalledPods } from '../../cluster/stalled-pods.ts';
 import type { NextHops } from '../../routing/next-hop/next-hop.ts';
@@ -20,7 +20,7 @@ const RETRY_MS = 700;
 export interface CallerSearchParts {
   readonly connections: SipConnections;
   readonly dialogChecks: DialogChecks;
-  readonly gateways: Gateways;
+  readonly gateways: GatewayPods;
   readonly mesh: MeshView;
   readonly nextHops: NextHops;
   readonly runtime: Runtime;

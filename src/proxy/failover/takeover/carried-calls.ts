@@ -1,5 +1,5 @@
-import type { DialogRecord } from '../../../dialog/record.ts';
-import { encodeRecord } from '../../../dialog/snapshot.ts';
+import type { DialogRecord } from '../../../dialog/record/record.ts';
+import { encodeRecord } from '../../../dialog/record/snapshot.ts';
 import { LONGEST_OUTAGE_MS } from '../../../mesh/protocol/index.ts';
 import { RepeatedTask } from '../../../runtime/repeated-task.ts';
 import type { Runtime } from '../../base/runtime.ts';

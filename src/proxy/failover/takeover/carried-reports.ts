@@ -1,10 +1,10 @@
-import { hasOwnExchange, hasReplacedServer, mergeCarried } from '../../../dialog/carried-record.ts';
-import { skipLostMove } from '../../../dialog/epoch-cseq.ts';
-import type { DialogRecord, EditableRecord } from '../../../dialog/record.ts';
-import { decodeRecord } from '../../../dialog/snapshot.ts';
+import { hasOwnExchange, hasReplacedServer, mergeCarried } from '../../../dialog/record/carried-record.ts';
+import { skipLostMove } from '../../../dialog/messages/epoch-cseq.ts';
+import type { DialogRecord, EditableRecord } from '../../../dialog/record/record.ts';
+import { decodeRecord } from '../../../dialog/record/snapshot.ts';
 import type { Runtime } from '../../base/runtime.ts';
 import { BOTH_LEGS, type Call } from '../../calls/call.ts';
-import type { CallCloser } from '../../calls/call-closer.ts';
+import type { CallCloser } from '../../calls/ending/call-closer.ts';
 import type { Calls } from '../../calls/call-table.ts';
 import type { CallWriter } from '../../calls/call-writer.ts';
 import type { OwnRequests } from '../../calls/own-requests.ts';

@@ -3,27 +3,27 @@
 // answer on, or calls again.
 
 import { defaultPort } from '../../../common/transport.ts';
-import { confirmCallee, MAX_EARLY_DIALOGS, shownTagOf } from '../../../dialog/early-dialogs.ts';
-import type { EditableRecord } from '../../../dialog/record.ts';
-import { sentInvite } from '../../../dialog/whole-reinvite.ts';
+import { confirmCallee, MAX_EARLY_DIALOGS, shownTagOf } from '../../../dialog/record/early-dialogs.ts';
+import type { EditableRecord } from '../../../dialog/record/record.ts';
+import { sentInvite } from '../../../dialog/messages/whole-reinvite.ts';
 import { podNameOf } from '../../../schema/base/member-id.ts';
 import { buildResponse, flat, parseMessage, sdpOf, serverKey, SipMessage } from '../../../sip/index.ts';
 import type { Runtime } from '../../base/runtime.ts';
-import type { CallCloser } from '../../calls/call-closer.ts';
+import type { CallCloser } from '../../calls/ending/call-closer.ts';
 import type { Setup } from '../../calls/call-phase.ts';
 import type { Call } from '../../calls/call.ts';
 import type { Calls } from '../../calls/call-table.ts';
 import type { CallWriter } from '../../calls/call-writer.ts';
 import type { CallEnd } from '../../cdr/cdr.ts';
 import type { CdrWriter } from '../../cdr/cdr-writer.ts';
-import type { Answer } from '../../calls/cross-check.ts';
-import type { DialogChecks } from '../../calls/dialog-checks.ts';
-import type { InheritedCallee } from '../../calls/inherited-callee.ts';
-import type { OwedResponses } from '../../calls/owed-responses.ts';
-import type { PickUpCheck } from '../../calls/pick-up-check.ts';
-import { resumedKey, type RingingCall } from '../../calls/ringing-call.ts';
-import type { RingingCopies } from '../../calls/ringing-copies.ts';
-import type { Gateways } from '../../cluster/reach/gateways.ts';
+import type { Answer } from '../../calls/liveness/cross-check.ts';
+import type { DialogChecks } from '../../calls/liveness/dialog-checks.ts';
+import type { InheritedCallee } from '../../calls/ringing/inherited-callee.ts';
+import type { OwedResponses } from '../../calls/delivery/owed-responses.ts';
+import type { PickUpCheck } from '../../calls/ringing/pick-up-check.ts';
+import { resumedKey, type RingingCall } from '../../calls/ringing/ringing-call.ts';
+import type { RingingCopies } from '../../calls/ringing/ringing-copies.ts';
+import type { GatewayPods } from '../../cluster/reach/gateway-pods.ts';
 import type { MeshView } from '../../cluster/mesh-view.ts';
 import type { Dispatcher } from '../../b2bua/dispatch/dispatcher.ts';
 import type { MediaSessions } from '../../media/media-sessions.ts';
@@ -56,7 +56,7 @@ export interface InheritedInviteParts {
   readonly closer: CallCloser;
   readonly consents: Consents;
   readonly dialogChecks: DialogChecks;
-  readonly gateways: Gateways;
+  readonly gateways: GatewayPods;
   readonly knownTargets: KnownTargets;
   readonly listeners: Listeners;
   readonly media: MediaSessions;

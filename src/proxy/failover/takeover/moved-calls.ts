@@ -1,12 +1,12 @@
 // Tracks calls that have moved from one shard to another, and keeps the owners of both shards informed, also when
 // either shard changes its owner.
 
-import type { DialogRecord, EditableRecord } from '../../../dialog/record.ts';
-import { encodeRecord } from '../../../dialog/snapshot.ts';
+import type { DialogRecord, EditableRecord } from '../../../dialog/record/record.ts';
+import { encodeRecord } from '../../../dialog/record/snapshot.ts';
 import { RepeatedTask } from '../../../runtime/repeated-task.ts';
 import type { Runtime } from '../../base/runtime.ts';
 import type { Call } from '../../calls/call.ts';
-import type { CallCloser } from '../../calls/call-closer.ts';
+import type { CallCloser } from '../../calls/ending/call-closer.ts';
 import type { Calls } from '../../calls/call-table.ts';
 import type { CallWriter } from '../../calls/call-writer.ts';
 import type { FormerCalls } from '../../calls/former-calls.ts';

@@ -1,7 +1,7 @@
 import type { Merged, TakenOver } from '../../../mesh/protocol/index.ts';
 import { TimeSlices } from '../../../runtime/time-slices.ts';
 import { reportFailure, type Runtime } from '../../base/runtime.ts';
-import type { CallCloser } from '../../calls/call-closer.ts';
+import type { CallCloser } from '../../calls/ending/call-closer.ts';
 import type { Calls } from '../../calls/call-table.ts';
 import type { AnsweredCdr, CdrWriter } from '../../cdr/cdr-writer.ts';
 import type { MeshView } from '../../cluster/mesh-view.ts';
@@ -50,7 +50,14 @@ export class OwnerChanges {
   takenOver(event: TakenOver, ready: () => void): void {
     const { shard, epoch, reason, previous, restored, why } = event;
     const from = previous?.pod ?? '';
-    const progress = new TakeoverProgress(this.#runtime, { shard, epoch, reason, from, restored, why });
+    const progress = new TakeoverProgress(this.#runtime, {
+      shard,
+      epoch,
+      claim: reason,
+      from,
+      restored,
+      why,
+    });
     this.#parts.history.add(progress);
     const before = reason === 'renew' ? this.#owned.get(shard) : undefined;
     const owned: OwnedShard = {

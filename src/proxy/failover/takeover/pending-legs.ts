@@ -1,14 +1,14 @@
-import type { LegIndex } from '../../../dialog/record.ts';
+import type { LegIndex } from '../../../dialog/record/record.ts';
 import type { Call } from '../../calls/call.ts';
 import type { Calls } from '../../calls/call-table.ts';
-import type { Gateways } from '../../cluster/reach/gateways.ts';
+import type { GatewayPods } from '../../cluster/reach/gateway-pods.ts';
 import type { MeshView } from '../../cluster/mesh-view.ts';
 import type { ShardTable } from '../../cluster/placement.ts';
 import { offersOf } from '../../calls/rehoming/call-offers.ts';
 
 export interface PendingLegsParts {
   readonly calls: Calls;
-  readonly gateways: Gateways;
+  readonly gateways: GatewayPods;
   readonly mesh: MeshView;
   readonly shards: ShardTable;
 }

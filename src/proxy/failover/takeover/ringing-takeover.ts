@@ -1,16 +1,16 @@
 // Takes over the copies of ringing calls. Each waits until its former pod is certainly gone, its endpoints can be
 // reached, and no other pod has its INVITE. `InheritedInvite` then settles it.
 
-import type { EditableRecord } from '../../../dialog/record.ts';
+import type { EditableRecord } from '../../../dialog/record/record.ts';
 import type { Owner, TakenOver } from '../../../mesh/protocol/index.ts';
 import { serverKey, type SipMessage } from '../../../sip/index.ts';
 import type { Place } from '../../../policy/sites/view.ts';
 import type { Runtime } from '../../base/runtime.ts';
 import type { Calls } from '../../calls/call-table.ts';
 import { peersOf, RETRY_MS, type Pacer, type Turn } from '../../calls/pacer.ts';
-import type { RequestClaims } from '../../calls/request-claims.ts';
-import { decodeRingingCall, RINGING_KEY_PREFIX, type RingingCall } from '../../calls/ringing-call.ts';
-import type { RingingCopies } from '../../calls/ringing-copies.ts';
+import type { RequestClaims } from '../../calls/ringing/request-claims.ts';
+import { decodeRingingCall, RINGING_KEY_PREFIX, type RingingCall } from '../../calls/ringing/ringing-call.ts';
+import type { RingingCopies } from '../../calls/ringing/ringing-copies.ts';
 import type { MeshView } from '../../cluster/mesh-view.ts';
 import type { KindKey, KindRecord, RecordKind, RecordKinds } from '../../cluster/record-kinds.ts';
 import type { StalledPods } from '../../cluster/stalled-pods.ts';

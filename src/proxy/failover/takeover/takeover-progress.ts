@@ -1,5 +1,5 @@
-import type { LegIndex } from '../../../dialog/record.ts';
-import { publicPartOf } from '../../../dialog/token.ts';
+import type { LegIndex } from '../../../dialog/record/record.ts';
+import { publicPartOf } from '../../../dialog/addresses/token.ts';
 import type { RehomeEffect } from '../../../policy/rehoming/index.ts';
 import type { TakeoverReport } from '../../../schema/reports/control.ts';
 import { podNameOf } from '../../../schema/base/member-id.ts';
@@ -14,7 +14,7 @@ const MAX_TAKEOVERS = 1_024;
 export interface TakeoverCause {
   shard: string;
   epoch: number;
-  reason: TakeoverReport['claim'];
+  claim: TakeoverReport['claim'];
   from: string;
   why: string;
   /** Whether its records came from disk. */
@@ -57,11 +57,11 @@ export class TakeoverProgress implements RehomeObserver {
   }
 
   report(): TakeoverReport {
-    const { epoch, from, reason, shard, why } = this.#cause;
+    const { epoch, claim, from, shard, why } = this.#cause;
     return {
       shard,
       epoch,
-      claim: reason,
+      claim,
       from,
       why,
       startedAtMs: Math.round(this.#startedAtMs),
@@ -96,7 +96,7 @@ export class TakeoverProgress implements RehomeObserver {
 
   leg(call: Call, effect: RehomeEffect & { type: 'home' | 'kept' }): void {
     const { log, metrics } = this.#runtime;
-    const cause = this.#cause.reason;
+    const cause = this.#cause.claim;
     if (effect.type === 'home') {
       metrics.countLegHome(cause);
       return;
@@ -119,7 +119,7 @@ export class TakeoverProgress implements RehomeObserver {
   ended(call: Call, { leg, reason, status }: RehomeEffect & { type: 'ended' }): void {
     const { log, metrics } = this.#runtime;
     this.#lost++;
-    metrics.rehomes.inc({ result: 'ended', cause: this.#cause.reason });
+    metrics.rehomes.inc({ result: 'ended', cause: this.#cause.claim });
     log.warn('call lost while re-homing it', { ...fieldsOf(call, leg), status, why: reason });
     this.#settle(call);
   }

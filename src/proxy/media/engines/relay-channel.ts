@@ -1,4 +1,4 @@
-import type { PeerAddress } from '../../../dialog/record.ts';
+import type { PeerAddress } from '../../../dialog/record/record.ts';
 
 /** How the commands of a kind of relay are written, and its replies read. Both follow a cookie and a space. */
 export interface RelayProtocol<Command, Reply> {

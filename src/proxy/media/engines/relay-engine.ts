@@ -1,5 +1,5 @@
-import type { DescriptionRole } from '../../../dialog/description-role.ts';
-import type { LegIndex, PeerAddress } from '../../../dialog/record.ts';
+import type { DescriptionRole } from '../../../dialog/sdp/description-role.ts';
+import type { LegIndex, PeerAddress } from '../../../dialog/record/record.ts';
 import type { EndpointMedia } from '../../../schema/config/proxy-config.ts';
 import type { KeyPress } from '../../../sip/index.ts';
 import type { MediaQuality } from './media-quality.ts';

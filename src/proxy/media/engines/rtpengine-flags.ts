@@ -1,4 +1,4 @@
-import { otherLeg } from '../../../dialog/record.ts';
+import { otherLeg } from '../../../dialog/record/record.ts';
 import type { Description, RelaySession } from './relay-engine.ts';
 import { withCodecChoice } from './rtpengine-codecs.ts';
 import { profileOf } from './rtpengine-profiles.ts';

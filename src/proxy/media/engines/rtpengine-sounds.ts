@@ -1,4 +1,4 @@
-import type { LegIndex } from '../../../dialog/record.ts';
+import type { LegIndex } from '../../../dialog/record/record.ts';
 import type { KeyPress } from '../../../sip/index.ts';
 import { NG, type NgCommand } from './ng-protocol.ts';
 import type { RelayChannel } from './relay-channel.ts';

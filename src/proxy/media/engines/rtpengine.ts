@@ -1,4 +1,4 @@
-import { otherLeg, type LegIndex, type PeerAddress } from '../../../dialog/record.ts';
+import { otherLeg, type LegIndex, type PeerAddress } from '../../../dialog/record/record.ts';
 import { flat } from '../../../sip/index.ts';
 import type { Bencodable } from './bencode.ts';
 import type { MediaQuality } from './media-quality.ts';

@@ -1,4 +1,4 @@
-import { otherLeg, type LegIndex } from '../../../dialog/record.ts';
+import { otherLeg, type LegIndex } from '../../../dialog/record/record.ts';
 import type { MediaStream } from '../../../sip/index.ts';
 import { TAGS, type RelaySession, type RelaySide } from './relay-engine.ts';
 

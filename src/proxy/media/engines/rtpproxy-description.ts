@@ -1,5 +1,5 @@
 import { isIPv6 } from '../../../common/ip-address.ts';
-import type { PeerAddress } from '../../../dialog/record.ts';
+import type { PeerAddress } from '../../../dialog/record/record.ts';
 import { flat, type MediaStream, type MediaStreams } from '../../../sip/index.ts';
 
 /**

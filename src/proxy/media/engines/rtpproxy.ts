@@ -1,5 +1,5 @@
 import { isIPv4, isIPv6 } from '../../../common/ip-address.ts';
-import { otherLeg, type LegIndex, type PeerAddress } from '../../../dialog/record.ts';
+import { otherLeg, type LegIndex, type PeerAddress } from '../../../dialog/record/record.ts';
 import { mediaFamilyOf, parseStreams, type MediaStream } from '../../../sip/index.ts';
 import type { MediaQuality } from './media-quality.ts';
 import type { RelayChannel } from './relay-channel.ts';

@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
-import { rewriteAddress, rewriteUri, rulesFor } from '../../../dialog/rewrite.ts';
-import { wholeNumberIn } from '../../../dialog/uri-number.ts';
+import { rewriteAddress, rewriteUri, rulesFor } from '../../../dialog/rewriting/rewrite.ts';
+import { wholeNumberIn } from '../../../dialog/addresses/uri-number.ts';
 import type { BalanceSettings } from '../../../schema/routing/balance-settings.ts';
 import { parseUri, uriOf, type SipMessage } from '../../../sip/index.ts';
 import { e164In } from '../routes/matching/request-numbers.ts';

@@ -1,5 +1,5 @@
 import { sortedBy } from '../../../common/order.ts';
-import type { PeerAddress } from '../../../dialog/record.ts';
+import type { PeerAddress } from '../../../dialog/record/record.ts';
 import type { BalanceSettings } from '../../../schema/routing/balance-settings.ts';
 import type { SiteReach } from '../../cluster/reach/site-reach.ts';
 import type { PausedServers } from '../../transactions/paused-servers.ts';

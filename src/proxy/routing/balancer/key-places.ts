@@ -1,5 +1,5 @@
 import { BoundedMap } from '../../../common/bounded-map.ts';
-import type { DialogRecord } from '../../../dialog/record.ts';
+import type { DialogRecord } from '../../../dialog/record/record.ts';
 import type { KeyPlace } from '../../cluster/server-messages.ts';
 import type { Server } from '../targets/server.ts';
 import type { Servers } from '../targets/servers.ts';

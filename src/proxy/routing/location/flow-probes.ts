@@ -54,7 +54,7 @@ export class FlowProbes {
     const spare = flow === lost.flow ? sparePodOf(lost, this.#parts) : undefined;
     const pods = [mesh.pod, spare ?? mesh.pod];
     for (const via of new Set(pods.filter((pod) => siteReach.isSameHost(lost.flow.address, lost.pod, pod))))
-      pingPhone(this.#parts, { contact: lost.contact, flow: { ...flow, via } }, (_isAnswered, response) => {
+      pingPhone(this.#parts, { contact: lost.contact, flow: { ...flow, via } }, (_hasResponded, response) => {
         if (response && (flow === lost.flow || evidenceOf(response) !== 'denies'))
           this.#move(lost, flow, via);
       });

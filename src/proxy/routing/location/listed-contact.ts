@@ -1,4 +1,4 @@
-import { tokenOfUri } from '../../../dialog/token.ts';
+import { tokenOfUri } from '../../../dialog/addresses/token.ts';
 import { headerParam, isSameDestination, isSameUri, uriOf } from '../../../sip/index.ts';
 
 type Comparison = (one: string, other: string) => boolean;

@@ -19,7 +19,7 @@ export interface PhonePingsParts {
 export function pingPhone(
   { listeners, runtime, transactions }: PhonePingsParts,
   phone: Pick<Binding, 'contact' | 'flow'>,
-  done: (isAnswered: boolean, response?: SipMessage) => void,
+  done: (hasResponded: boolean, response?: SipMessage) => void,
   { change = (options: string): string => options, limitMs = ANSWER_MS } = {},
 ): void {
   const { lag, random, wheel } = runtime;

@@ -1,4 +1,4 @@
-import { parseToken, tokenOfUri, type ParsedToken } from '../../../dialog/token.ts';
+import { parseToken, tokenOfUri, type ParsedToken } from '../../../dialog/addresses/token.ts';
 import { H, parseUri, uriOf, type SipMessage } from '../../../sip/index.ts';
 import type { Runtime } from '../../base/runtime.ts';
 import type { MeshView } from '../../cluster/mesh-view.ts';

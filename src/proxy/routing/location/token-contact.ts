@@ -1,4 +1,4 @@
-import { withoutReach } from '../../../dialog/endpoint-parameters.ts';
+import { withoutReach } from '../../../dialog/addresses/endpoint-parameters.ts';
 import { asRequestUri, parseUri, withHostPort, withoutUriParam } from '../../../sip/index.ts';
 
 /**

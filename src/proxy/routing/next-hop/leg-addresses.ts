@@ -5,14 +5,14 @@ import { isIP, isIPv6 } from 'node:net';
 import type { HostPort } from '../../../common/host-port.ts';
 import { canonicalHost, isPrivateAddress, scopeOf } from '../../../common/ip-address.ts';
 import { defaultPort, isSecure, isWebSocket, TRANSPORTS, type Transport } from '../../../common/transport.ts';
-import { hasStableContact } from '../../../dialog/hop.ts';
-import type { Leg, PeerAddress } from '../../../dialog/record.ts';
-import { nextHopUri } from '../../../dialog/route-set.ts';
+import { hasStableContact } from '../../../dialog/addresses/hop.ts';
+import type { Leg, PeerAddress } from '../../../dialog/record/record.ts';
+import { nextHopUri } from '../../../dialog/messages/route-set.ts';
 import type { TargetConfig } from '../../../schema/config/proxy-config.ts';
 import { parseUri, uriParam, uriTransport } from '../../../sip/index.ts';
 import type { LimitReports } from '../../base/limit-reports.ts';
 import type { ClusterAddresses } from '../../cluster/cluster-addresses.ts';
-import type { Gateways } from '../../cluster/reach/gateways.ts';
+import type { GatewayPods } from '../../cluster/reach/gateway-pods.ts';
 import type { RepeatedAnswers } from '../../transactions/repeated-answers.ts';
 import type { EndpointNames } from '../../transport/dns/endpoint-names.ts';
 import type { TargetHosts } from '../../transport/dns/target-hosts.ts';
@@ -31,7 +31,7 @@ const NOWHERE = 0;
 
 export interface LegAddressesParts {
   readonly addresses: ClusterAddresses;
-  readonly gateways: Gateways;
+  readonly gateways: GatewayPods;
   readonly knownTargets: KnownTargets;
   readonly limitReports: LimitReports;
   readonly listeners: Listeners;

@@ -1,5 +1,5 @@
 import { isSecure } from '../../../common/transport.ts';
-import type { Leg } from '../../../dialog/record.ts';
+import type { Leg } from '../../../dialog/record/record.ts';
 import { isBound, pathKey, type Path } from '../../transport/path.ts';
 
 /** All that is known about the ways to the endpoint of a leg. */

@@ -3,8 +3,8 @@
 // the transaction takes the next if that fails. Through that list, this file learns which paths work.
 
 import { isSecure, isWebSocket } from '../../../common/transport.ts';
-import type { CalleeStart, TargetStart } from '../../../dialog/call-start.ts';
-import { hasStableContact } from '../../../dialog/hop.ts';
+import type { CalleeStart, TargetStart } from '../../../dialog/record/call-start.ts';
+import { hasStableContact } from '../../../dialog/addresses/hop.ts';
 import type {
   DialogRecord,
   EditableLeg,
@@ -12,7 +12,7 @@ import type {
   Leg,
   LegIndex,
   PeerAddress,
-} from '../../../dialog/record.ts';
+} from '../../../dialog/record/record.ts';
 import type { BalanceSettings } from '../../../schema/routing/balance-settings.ts';
 import { EDIT, type RecordHolder } from '../../base/edit-key.ts';
 import type { Runtime } from '../../base/runtime.ts';

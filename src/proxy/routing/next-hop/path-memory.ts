@@ -1,5 +1,5 @@
 import { BoundedMap } from '../../../common/bounded-map.ts';
-import type { Leg } from '../../../dialog/record.ts';
+import type { Leg } from '../../../dialog/record/record.ts';
 import { pathKey, type Path } from '../../transport/path.ts';
 
 /** How long other legs avoid a path, in ms. Then they find out whether it works again. */

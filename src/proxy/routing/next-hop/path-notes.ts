@@ -1,5 +1,5 @@
 import { formatHostPort } from '../../../common/host-port.ts';
-import type { DialogRecord, LegIndex } from '../../../dialog/record.ts';
+import type { DialogRecord, LegIndex } from '../../../dialog/record/record.ts';
 import type { Runtime } from '../../base/runtime.ts';
 import type { Path, PathFailure, PathKind } from '../../transport/path.ts';
 

@@ -1,5 +1,5 @@
-import { hasStableContact } from '../../../dialog/hop.ts';
-import type { DialogRecord, Leg, PeerAddress } from '../../../dialog/record.ts';
+import { hasStableContact } from '../../../dialog/addresses/hop.ts';
+import type { DialogRecord, Leg, PeerAddress } from '../../../dialog/record/record.ts';
 import { pathKey, type Path } from '../../transport/path.ts';
 import type { SipConnections } from '../../transport/sockets.ts';
 

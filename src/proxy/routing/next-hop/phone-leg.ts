@@ -1,5 +1,5 @@
 import { isWebSocket } from '../../../common/transport.ts';
-import type { Leg } from '../../../dialog/record.ts';
+import type { Leg } from '../../../dialog/record/record.ts';
 import type { RouteTable } from '../routes/routes.ts';
 
 /**

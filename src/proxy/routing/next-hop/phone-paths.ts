@@ -1,4 +1,4 @@
-import type { Leg } from '../../../dialog/record.ts';
+import type { Leg } from '../../../dialog/record/record.ts';
 import type { Runtime } from '../../base/runtime.ts';
 import type { Reconnections } from '../../cluster/flows/reconnections.ts';
 import type { MeshView } from '../../cluster/mesh-view.ts';

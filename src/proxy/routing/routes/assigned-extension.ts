@@ -1,5 +1,5 @@
 import { EXTENSION, PUBLIC_NUMBER } from '../../../common/phone-number.ts';
-import { contextsIn } from '../../../dialog/uri-number.ts';
+import { contextsIn } from '../../../dialog/addresses/uri-number.ts';
 import { patternsOf } from '../../base/config-warnings/blocked-rewrites.ts';
 import { formOf, type NumberForm } from './number-forms.ts';
 import type { Route } from './routes.ts';

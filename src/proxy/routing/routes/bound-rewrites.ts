@@ -1,6 +1,6 @@
-import type { AddressRewrite } from '../../../dialog/address-rewrite.ts';
-import { ADDRESSES, rulesFor, withAddresses, type Rewrite } from '../../../dialog/rewrite.ts';
-import { isWithheld, withholdsIdentity } from '../../../dialog/withheld-identity.ts';
+import type { AddressRewrite } from '../../../dialog/rewriting/address-rewrite.ts';
+import { ADDRESSES, rulesFor, withAddresses, type Rewrite } from '../../../dialog/rewriting/rewrite.ts';
+import { isWithheld, withholdsIdentity } from '../../../dialog/privacy/withheld-identity.ts';
 import { inFormat } from '../../../numbers/dialing.ts';
 import { firstCalledOf } from '../../../policy/replacement/referred-headers.ts';
 import type { UserField } from '../../../schema/config/proxy-config.ts';

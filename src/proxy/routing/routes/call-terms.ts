@@ -1,5 +1,5 @@
-import { shortestLimit } from '../../../dialog/billing.ts';
-import { type CallTerms } from '../../../dialog/billing-record.ts';
+import { shortestLimit } from '../../../dialog/record/billing.ts';
+import { type CallTerms } from '../../../dialog/record/billing-record.ts';
 import type { Route } from './routes.ts';
 import { routedBy } from './table-outcome.ts';
 

@@ -1,8 +1,16 @@
 import { flat } from '../../../common/flat.ts';
-import { showsParty } from '../../../dialog/anonymous-message.ts';
-import { hasPlaceholder, withPlaceholders, type PlaceholderValues } from '../../../dialog/placeholders.ts';
-import type { Rewrite } from '../../../dialog/rewrite.ts';
-import { addressesOfSender, withholdsByRule, withholdsIdentity } from '../../../dialog/withheld-identity.ts';
+import { showsParty } from '../../../dialog/privacy/anonymous-message.ts';
+import {
+  hasPlaceholder,
+  withPlaceholders,
+  type PlaceholderValues,
+} from '../../../dialog/rewriting/placeholders.ts';
+import type { Rewrite } from '../../../dialog/rewriting/rewrite.ts';
+import {
+  addressesOfSender,
+  withholdsByRule,
+  withholdsIdentity,
+} from '../../../dialog/privacy/withheld-identity.ts';
 import type { UserField } from '../../../schema/config/proxy-config.ts';
 import { splitUser, H, headerId, type HeaderId, type SipMessage } from '../../../sip/index.ts';
 import { uriIn } from './matching/request-numbers.ts';

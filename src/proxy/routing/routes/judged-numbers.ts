@@ -1,4 +1,4 @@
-import { globalNumberIn, hasBracketedZero, numberIn } from '../../../dialog/uri-number.ts';
+import { globalNumberIn, hasBracketedZero, numberIn } from '../../../dialog/addresses/uri-number.ts';
 import { e164Of } from '../../../numbers/dialing.ts';
 import type { RouteConfig } from '../../../schema/config/proxy-config.ts';
 import { H, withUser, type SipMessage } from '../../../sip/index.ts';

@@ -1,6 +1,6 @@
-import { uriAfter, type AddressRewrite } from '../../../dialog/address-rewrite.ts';
-import type { Rewrite } from '../../../dialog/rewrite.ts';
-import { contextsIn, numberIn, unescaped } from '../../../dialog/uri-number.ts';
+import { uriAfter, type AddressRewrite } from '../../../dialog/rewriting/address-rewrite.ts';
+import type { Rewrite } from '../../../dialog/rewriting/rewrite.ts';
+import { contextsIn, numberIn, unescaped } from '../../../dialog/addresses/uri-number.ts';
 import { parseUri, withDomain, type SipUri } from '../../../sip/index.ts';
 import { hasRule } from './bound-rewrites.ts';
 

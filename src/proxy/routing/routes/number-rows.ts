@@ -1,7 +1,7 @@
 // Finds the row of a route's table for a number, which the caller and the table may spell differently.
 
 import type { Dialing } from '../../../common/phone-number.ts';
-import { globalNumberIn } from '../../../dialog/uri-number.ts';
+import { globalNumberIn } from '../../../dialog/addresses/uri-number.ts';
 import { dialledIn } from '../../../numbers/number-keys.ts';
 import {
   behindFeatureCode,

@@ -1,4 +1,4 @@
-import { rewriteUri, rulesFor } from '../../../dialog/rewrite.ts';
+import { rewriteUri, rulesFor } from '../../../dialog/rewriting/rewrite.ts';
 import { parseUri, type SipMessage } from '../../../sip/index.ts';
 import { hasRule } from './bound-rewrites.ts';
 import { uriIn } from './matching/request-numbers.ts';

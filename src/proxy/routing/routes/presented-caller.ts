@@ -1,5 +1,5 @@
 import type { Dialing } from '../../../common/phone-number.ts';
-import { rewriteUri, rulesFor, withoutRemoved, type Rewrite } from '../../../dialog/rewrite.ts';
+import { rewriteUri, rulesFor, withoutRemoved, type Rewrite } from '../../../dialog/rewriting/rewrite.ts';
 import { dialledIn } from '../../../numbers/number-keys.ts';
 import { parseUri } from '../../../sip/index.ts';
 import { e164In, uriIn } from './matching/request-numbers.ts';

@@ -1,5 +1,5 @@
-import { rewriteUri, type Rewrite } from '../../../dialog/rewrite.ts';
-import type { KeptHeader } from '../../../dialog/transfer-record.ts';
+import { rewriteUri, type Rewrite } from '../../../dialog/rewriting/rewrite.ts';
+import type { KeptHeader } from '../../../dialog/record/transfer-record.ts';
 import type { RouteConfig } from '../../../schema/config/proxy-config.ts';
 import { H, parseUri, withUser, type HeaderLine, type SipMessage } from '../../../sip/index.ts';
 import type { RefusalRule } from '../../base/refusal-rules.ts';

@@ -3,12 +3,12 @@
 
 import type { Dialing } from '../../../common/phone-number.ts';
 import { finish, type Steps } from '../../../common/steps.ts';
-import { lackPrefixes, withLongPrefixes } from '../../../dialog/long-prefixes.ts';
-import type { DialogRecord, EditableRecord } from '../../../dialog/record.ts';
-import type { DialledLeg, KeptHeader } from '../../../dialog/transfer-record.ts';
+import { lackPrefixes, withLongPrefixes } from '../../../dialog/record/long-prefixes.ts';
+import type { DialogRecord, EditableRecord } from '../../../dialog/record/record.ts';
+import type { DialledLeg, KeptHeader } from '../../../dialog/record/transfer-record.ts';
 import type { BalanceSettings } from '../../../schema/routing/balance-settings.ts';
-import type { Rewrite } from '../../../dialog/rewrite.ts';
-import { contextsIn } from '../../../dialog/uri-number.ts';
+import type { Rewrite } from '../../../dialog/rewriting/rewrite.ts';
+import { contextsIn } from '../../../dialog/addresses/uri-number.ts';
 import { sourceOf, type NumberRow } from '../../../schema/routing/number-settings.ts';
 import type { StatusPattern } from '../../../schema/routing/next-on.ts';
 import {

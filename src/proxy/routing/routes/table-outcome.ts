@@ -1,4 +1,4 @@
-import type { RoutedRow } from '../../../dialog/billing-record.ts';
+import type { RoutedRow } from '../../../dialog/record/billing-record.ts';
 import type { NumberRow, NumbersConfig } from '../../../schema/routing/number-settings.ts';
 import { asBytes } from '../../base/accounts/accounts.ts';
 import { uriIn } from './matching/request-numbers.ts';

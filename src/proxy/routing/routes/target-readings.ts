@@ -2,7 +2,7 @@
 // phone-context. This file lists those readings, so that `Blocks` can check each against the routes that reject numbers.
 
 import { countryCodeOf, type Dialing } from '../../../common/phone-number.ts';
-import { globalNumberIn } from '../../../dialog/uri-number.ts';
+import { globalNumberIn } from '../../../dialog/addresses/uri-number.ts';
 import {
   afterExit,
   domesticPartOf,

@@ -1,5 +1,5 @@
 import { isSecure } from '../../../common/transport.ts';
-import type { Rewrite } from '../../../dialog/rewrite.ts';
+import type { Rewrite } from '../../../dialog/rewriting/rewrite.ts';
 import type { TargetAddress } from '../../../schema/config/proxy-config.ts';
 import { isSameHost, parseUri, parseVia, uriTransport } from '../../../sip/index.ts';
 import type { TargetServer } from '../../transport/dns/target-hosts.ts';

@@ -1,4 +1,4 @@
-import type { AddedCredentials } from '../../../dialog/record.ts';
+import type { AddedCredentials } from '../../../dialog/record/record.ts';
 import { H, type HeaderId, type HeaderLine, type SipMessage } from '../../../sip/index.ts';
 import type { Credentials, SentRequest } from './credentials.ts';
 

@@ -1,6 +1,6 @@
 import { formatHostPort } from '../../../common/host-port.ts';
-import { transportParameter, type Hop } from '../../../dialog/hop.ts';
-import { rewriteAddress, rewriteOwnRequest, type Rewrite } from '../../../dialog/rewrite.ts';
+import { transportParameter, type Hop } from '../../../dialog/addresses/hop.ts';
+import { rewriteAddress, rewriteOwnRequest, type Rewrite } from '../../../dialog/rewriting/rewrite.ts';
 import { SILENT, type Finding } from '../../../policy/reach/entry.ts';
 import { H, MessageEdit, parseMessage, SipMessage, withDomain } from '../../../sip/index.ts';
 import type { RandomSource, Runtime } from '../../base/runtime.ts';

@@ -1,5 +1,5 @@
 import { orderForCall } from '../../../common/rendezvous.ts';
-import type { PeerAddress } from '../../../dialog/record.ts';
+import type { PeerAddress } from '../../../dialog/record/record.ts';
 import type { BalanceSettings } from '../../../schema/routing/balance-settings.ts';
 import type { TargetAddress } from '../../../schema/config/proxy-config.ts';
 import type { RegisteredServer } from '../../cluster/registered-trunks/registered-servers.ts';

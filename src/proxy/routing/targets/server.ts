@@ -1,5 +1,5 @@
 import { hostPortKey } from '../../../common/host-port.ts';
-import type { EditableLeg, Leg, PeerAddress } from '../../../dialog/record.ts';
+import type { EditableLeg, Leg, PeerAddress } from '../../../dialog/record/record.ts';
 import type { ServerState } from '../../../schema/reports/pod-report.ts';
 import { withSite, type TargetConfig } from '../../../schema/config/proxy-config.ts';
 import type { TargetServer } from '../../transport/dns/target-hosts.ts';

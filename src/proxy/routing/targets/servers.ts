@@ -4,8 +4,8 @@
 import { groupBy } from '../../../common/group-by.ts';
 import { hostPortKey } from '../../../common/host-port.ts';
 import { canonicalHost } from '../../../common/ip-address.ts';
-import type { LegStart } from '../../../dialog/call-start.ts';
-import type { PeerAddress } from '../../../dialog/record.ts';
+import type { LegStart } from '../../../dialog/record/call-start.ts';
+import type { PeerAddress } from '../../../dialog/record/record.ts';
 import type { ServerState } from '../../../schema/reports/pod-report.ts';
 import type { TargetConfig } from '../../../schema/config/proxy-config.ts';
 import { NO_SITE, type Place } from '../../../policy/sites/view.ts';

@@ -1,7 +1,7 @@
 import { formatHostPort } from '../../../common/host-port.ts';
 import { isPrivateAddress } from '../../../common/ip-address.ts';
-import { withoutReach } from '../../../dialog/endpoint-parameters.ts';
-import { rewriteUri } from '../../../dialog/rewrite.ts';
+import { withoutReach } from '../../../dialog/addresses/endpoint-parameters.ts';
+import { rewriteUri } from '../../../dialog/rewriting/rewrite.ts';
 import { parseUri, uriParam, withDomain, withHostPort, type SipUri } from '../../../sip/index.ts';
 import type { ClusterNames } from '../../cluster/cluster-names.ts';
 import type { TargetServer } from '../../transport/dns/target-hosts.ts';
@@ -18,7 +18,7 @@ export interface OwnHosts {
 export interface DialledUri {
   readonly text: string;
   readonly parsed: SipUri | undefined;
-  /** The pod dials it for a transfer, so that no sender has chosen the scheme `tel` for this target. */
+  /** Whether the pod itself dials the URI, for a transfer. A `tel` URI then gets the target's host, since the target may not know that scheme. */
   readonly isOwnCall?: boolean;
 }
 
@@ -57,7 +57,7 @@ export function namesCluster(
   // A registrar finds its users by their domain, which is often a name of the cluster.
   if (!uri || route.isRegistrar || route.requestHost === 'Dialled') return false;
   const kind = cluster.names.kindOf(uri.host);
-  // Nobody has declared the host of a `contact` to be the cluster's alone, so the servers of its own network keep it.
+  // Private servers may share the host name of a `contact` with the cluster and route by it, so only public servers get it replaced.
   return kind === 'listed' || (kind === 'contact' && !isPrivateAddress(server.address));
 }
 

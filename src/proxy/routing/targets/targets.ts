@@ -3,7 +3,7 @@
 
 import { isIP } from 'node:net';
 import { isSecure, type Transport } from '../../../common/transport.ts';
-import type { PeerAddress } from '../../../dialog/record.ts';
+import type { PeerAddress } from '../../../dialog/record/record.ts';
 import type { PathReport, TargetReport } from '../../../schema/reports/pod-report.ts';
 import {
   calledTargets,

@@ -1,7 +1,7 @@
-import { ALLOW } from '../../../dialog/allow.ts';
-import { transportParameter, viaOf, type Hop } from '../../../dialog/hop.ts';
-import { MAX_FORWARDS } from '../../../dialog/max-forwards.ts';
-import { rewriteOwnRequest } from '../../../dialog/rewrite.ts';
+import { ALLOW } from '../../../dialog/messages/allow.ts';
+import { transportParameter, viaOf, type Hop } from '../../../dialog/addresses/hop.ts';
+import { MAX_FORWARDS } from '../../../dialog/messages/max-forwards.ts';
+import { rewriteOwnRequest } from '../../../dialog/rewriting/rewrite.ts';
 import type { TargetConfig } from '../../../schema/config/proxy-config.ts';
 import { buildRequest, H, type HeaderLine } from '../../../sip/index.ts';
 

@@ -1,5 +1,5 @@
 import { hostPortKey, splitHostPort } from '../../../common/host-port.ts';
-import { tokenOfUri } from '../../../dialog/token.ts';
+import { tokenOfUri } from '../../../dialog/addresses/token.ts';
 import { H, isSameDestination, parseUri, uriOf, uriPort, type SipMessage } from '../../../sip/index.ts';
 import type { ClusterAddresses } from '../../cluster/cluster-addresses.ts';
 import { listedWithUri } from '../location/listed-contact.ts';

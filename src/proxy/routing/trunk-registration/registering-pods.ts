@@ -1,5 +1,5 @@
 import { sortedBy } from '../../../common/order.ts';
-import { shardHash } from '../../../dialog/token.ts';
+import { shardHash } from '../../../dialog/addresses/token.ts';
 import type { Sites } from '../../base/sites.ts';
 import type { MeshView } from '../../cluster/mesh-view.ts';
 import type { ReachTable } from '../../cluster/reach/reach-table.ts';

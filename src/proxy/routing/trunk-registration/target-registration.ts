@@ -4,8 +4,8 @@
 
 import { formatHostPort } from '../../../common/host-port.ts';
 import type { Transport } from '../../../common/transport.ts';
-import type { Hop } from '../../../dialog/hop.ts';
-import type { PeerAddress } from '../../../dialog/record.ts';
+import type { Hop } from '../../../dialog/addresses/hop.ts';
+import type { PeerAddress } from '../../../dialog/record/record.ts';
 import type { TimerEntry } from '../../../runtime/timing-wheel.ts';
 import {
   flat,

@@ -1,7 +1,7 @@
 import { BoundedMap } from '../../../common/bounded-map.ts';
 import { sortedBy } from '../../../common/order.ts';
 import { defaultPort, type Transport } from '../../../common/transport.ts';
-import type { PeerAddress } from '../../../dialog/record.ts';
+import type { PeerAddress } from '../../../dialog/record/record.ts';
 import {
   addressesInOrder,
   findServers,

@@ -1,7 +1,7 @@
 import { hangUpKey } from '../../../../src/proxy/failover/orders/hang-ups.ts';
 import type { Stage } from './stage.ts';
-import { firstCallerOf } from '../../../../src/dialog/either-leg.ts';
-import type { DialogRecord } from '../../../../src/dialog/record.ts';
+import { firstCallerOf } from '../../../../src/dialog/record/either-leg.ts';
+import type { DialogRecord } from '../../../../src/dialog/record/record.ts';
 
 const ROUND_MS = 500;
 

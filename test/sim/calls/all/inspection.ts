@@ -3,8 +3,8 @@ import type { PhoneDialog } from '../endpoints/phone-dialog.ts';
 import type { Peer } from '../peers/peer.ts';
 import type { Remark, WireEntry } from '../rules/history.ts';
 import type { Stage } from './stage.ts';
-import { firstCallerOf } from '../../../../src/dialog/either-leg.ts';
-import { decodeRecord } from '../../../../src/dialog/snapshot.ts';
+import { firstCallerOf } from '../../../../src/dialog/record/either-leg.ts';
+import { decodeRecord } from '../../../../src/dialog/record/snapshot.ts';
 
 /** The live calls that have no owner, or an end that sends neither to that pod nor to the gateway in its own site. */
 export function awayFromOwner(stage: Stage): Remark[] {

@@ -32,7 +32,9 @@ export const PLANTED_FAULTS: Readonly<Record<string, PlantedFault>> = {
     shows: 'a password finds the server',
   },
   'a new owner goes on with the next CSeq': {
-    edits: [['dialog/epoch-cseq.ts', 'firstCSeq(localCSeq, localCSeqEpoch, epoch, true)', 'localCSeq + 1']],
+    edits: [
+      ['dialog/messages/epoch-cseq.ts', 'firstCSeq(localCSeq, localCSeqEpoch, epoch, true)', 'localCSeq + 1'],
+    ],
     needs: ['crash'],
     shows: 'no CSeq is used twice',
   },
@@ -48,12 +50,12 @@ export const PLANTED_FAULTS: Readonly<Record<string, PlantedFault>> = {
     shows: 'got 481',
   },
   'a ringing call gets no copy': {
-    edits: [['proxy/calls/ringing-copies.ts', '!mesh.isReady(shard) || isInVain', 'true']],
+    edits: [['proxy/calls/ringing/ringing-copies.ts', '!mesh.isReady(shard) || isInVain', 'true']],
     faults: 'crash',
     shows: 'gets a final one',
   },
   'the copy of a ringing call is never removed': {
-    edits: [['proxy/calls/ringing-copies.ts', 'this.#parts.mesh.end(copy.shard, copy.key);', ';']],
+    edits: [['proxy/calls/ringing/ringing-copies.ts', 'this.#parts.mesh.end(copy.shard, copy.key);', ';']],
     shows: 'still has a ringing copy',
   },
   'a callee is rung again without a CANCEL': {
@@ -64,7 +66,7 @@ export const PLANTED_FAULTS: Readonly<Record<string, PlantedFault>> = {
     shows: 'a callee has one live dialog',
   },
   'a callee who has picked up is not asked': {
-    edits: [['proxy/calls/pick-up-check.ts', 'isInTime && this.callee.mayHaveDialog', 'false']],
+    edits: [['proxy/calls/ringing/pick-up-check.ts', 'isInTime && this.callee.mayHaveDialog', 'false']],
     faults: 'crash',
     shows: 'a callee who has picked up is not rung again',
   },
@@ -117,7 +119,7 @@ export const PLANTED_FAULTS: Readonly<Record<string, PlantedFault>> = {
   'a pod that wakes up takes old INVITEs for new': {
     edits: [
       [
-        'proxy/calls/request-claims.ts',
+        'proxy/calls/ringing/request-claims.ts',
         'claim(claim: RequestClaim): void {',
         '$& return claim.done(undefined);',
       ],
@@ -165,7 +167,7 @@ export const PLANTED_FAULTS: Readonly<Record<string, PlantedFault>> = {
     shows: 'a CDR has the true cause',
   },
   'a takeover shifts the time of the answer': {
-    edits: [['dialog/epoch-cseq.ts', 'record.version++;', '$& record.answeredMs += 1_000;']],
+    edits: [['dialog/messages/epoch-cseq.ts', 'record.version++;', '$& record.answeredMs += 1_000;']],
     needs: ['crash'],
     shows: 'a CDR has the true times',
   },
@@ -188,7 +190,7 @@ export const PLANTED_FAULTS: Readonly<Record<string, PlantedFault>> = {
   'the caller sees the session of a new server': {
     edits: [
       [
-        'dialog/continued-session.ts',
+        'dialog/sdp/continued-session.ts',
         'followingDescription(sdp, sdpSent, continuedSession[versionKeyOf(leg)])',
         'sdp',
       ],
@@ -197,7 +199,7 @@ export const PLANTED_FAULTS: Readonly<Record<string, PlantedFault>> = {
     shows: 'the caller sees one session',
   },
   'a caller can set the headers of the pods': {
-    edits: [['dialog/own-headers.ts', 'FILTER.apply(message)', 'message']],
+    edits: [['dialog/messages/own-headers.ts', 'FILTER.apply(message)', 'message']],
     shows: 'no header of the pods is passed on',
   },
   'a referrer keeps its dialog': {
@@ -224,7 +226,7 @@ export const PLANTED_FAULTS: Readonly<Record<string, PlantedFault>> = {
   },
   "a new party gets the referrer's hold": {
     edits: [
-      ['dialog/holds.ts', 'sdp : withoutHold(sdp)', 'sdp : sdp'],
+      ['dialog/sdp/holds.ts', 'sdp : withoutHold(sdp)', 'sdp : sdp'],
       ['proxy/b2bua/transfers/party-media.ts', 'sdp : withoutHold(sdp)', 'sdp : sdp'],
     ],
     needs: ['transfers'],
@@ -246,7 +248,9 @@ export const PLANTED_FAULTS: Readonly<Record<string, PlantedFault>> = {
     shows: 'the ends of a call hear each other',
   },
   'a pod sends to the private addresses of other sites': {
-    edits: [['proxy/cluster/reach/gateways.ts', 'isBeyondReach(flow: Flow): boolean {', '$& return false;']],
+    edits: [
+      ['proxy/cluster/reach/gateway-pods.ts', 'isBeyondReach(flow: Flow): boolean {', '$& return false;'],
+    ],
     needs: ['sites'],
     shows: 'a stranger gets nothing',
   },
@@ -318,7 +322,7 @@ export const PLANTED_FAULTS: Readonly<Record<string, PlantedFault>> = {
     shows: 'no call ends on the word of a third party',
   },
   'an endpoint is offered the mirror of its own hold': {
-    edits: [['dialog/own-offer.ts', '!isHeldBy(record, leg)', 'true']],
+    edits: [['dialog/sdp/own-offer.ts', '!isHeldBy(record, leg)', 'true']],
     faults: 'crash',
     needs: ['remembersDirection'],
     shows: 'left the call sendonly',

@@ -17,7 +17,7 @@ import { SteeredWorld } from '../steered-world.ts';
 import { CallMemory } from './call-memory.ts';
 import { longerStartMsOf, type Outage, type Scenario, type Trouble } from './scenario.ts';
 import { habitsOf, habitsOfPeer, RELAYS, settingsOf, SITE_OF, sitesOf } from './setup.ts';
-import { firstCallerOf } from '../../../../src/dialog/either-leg.ts';
+import { firstCallerOf } from '../../../../src/dialog/record/either-leg.ts';
 import { accountTableWith, WITH_ACCOUNTS } from './accounts.ts';
 
 const REQUEST_ID_LINE = new RegExp(`${REQUEST_ID}: (.*)`);

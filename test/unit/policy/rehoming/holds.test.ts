@@ -1,8 +1,8 @@
 import { expect, test } from '@jest/globals';
-import { mergeCarried } from '../../../../src/dialog/carried-record.ts';
-import { descriptionFor, fittedTo } from '../../../../src/dialog/continued-session.ts';
-import type { DialogRecord } from '../../../../src/dialog/record.ts';
-import { decodeRecord, encodeRecord } from '../../../../src/dialog/snapshot.ts';
+import { mergeCarried } from '../../../../src/dialog/record/carried-record.ts';
+import { descriptionFor, fittedTo } from '../../../../src/dialog/sdp/continued-session.ts';
+import type { DialogRecord } from '../../../../src/dialog/record/record.ts';
+import { decodeRecord, encodeRecord } from '../../../../src/dialog/record/snapshot.ts';
 import { directionOf, versionOf, withoutMirroredHold } from '../../../../src/sip/index.ts';
 import { calleesRequest, calleesResponse, callersRequest } from '../../dialog/call-flow.ts';
 import { answeredCall, type Conversation } from '../../dialog/conversation.ts';

@@ -1,7 +1,7 @@
 import { describe, expect, test } from '@jest/globals';
-import { applyRequest } from '../../../../src/dialog/apply.ts';
-import { nextCSeq } from '../../../../src/dialog/epoch-cseq.ts';
-import type { DialogRecord, LegIndex, OpenRequest } from '../../../../src/dialog/record.ts';
+import { applyRequest } from '../../../../src/dialog/record/apply.ts';
+import { nextCSeq } from '../../../../src/dialog/messages/epoch-cseq.ts';
+import type { DialogRecord, LegIndex, OpenRequest } from '../../../../src/dialog/record/record.ts';
 import { refusesPeer } from '../../../../src/policy/rehoming/next.ts';
 import { callersInvite, callersRequest, calleesOk, CALLER_VIAS } from '../../dialog/call-flow.ts';
 import { Conversation } from '../../dialog/conversation.ts';

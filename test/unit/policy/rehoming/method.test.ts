@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { decodeRecord, encodeRecord } from '../../../../src/dialog/snapshot.ts';
+import { decodeRecord, encodeRecord } from '../../../../src/dialog/record/snapshot.ts';
 import { ANSWER, sampleRecord } from '../../dialog/sample-record.ts';
 import { RehomedCall } from './rehomed-call.ts';
 

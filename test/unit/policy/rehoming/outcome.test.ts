@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import type { LegIndex } from '../../../../src/dialog/record.ts';
+import type { LegIndex } from '../../../../src/dialog/record/record.ts';
 import { H, type HeaderLine } from '../../../../src/sip/index.ts';
 import { ANSWER, sampleRecord } from '../../dialog/sample-record.ts';
 import { RehomedCall } from './rehomed-call.ts';

@@ -1,6 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
-import type { DialogRecord } from '../../../../src/dialog/record.ts';
-import { decodeRecord, encodeRecord } from '../../../../src/dialog/snapshot.ts';
+import type { DialogRecord } from '../../../../src/dialog/record/record.ts';
+import { decodeRecord, encodeRecord } from '../../../../src/dialog/record/snapshot.ts';
 import { H } from '../../../../src/sip/index.ts';
 import { calleesRequest, calleesResponse, callersRequest } from '../../dialog/call-flow.ts';
 import { answeredCall, Conversation } from '../../dialog/conversation.ts';

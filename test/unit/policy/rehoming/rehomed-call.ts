@@ -1,4 +1,4 @@
-import type { DialogRecord, LegIndex } from '../../../../src/dialog/record.ts';
+import type { DialogRecord, LegIndex } from '../../../../src/dialog/record/record.ts';
 import type { RehomeEffect } from '../../../../src/policy/rehoming/effect.ts';
 import type { RehomeEvent } from '../../../../src/policy/rehoming/event.ts';
 import { createJob, type NewOwner, type RehomeJob } from '../../../../src/policy/rehoming/job.ts';

@@ -1,5 +1,5 @@
 import { beforeEach, describe, expect, test } from '@jest/globals';
-import type { DialogRecord, Leg } from '../../../../src/dialog/record.ts';
+import type { DialogRecord, Leg } from '../../../../src/dialog/record/record.ts';
 import { reportDialogs } from '../../../../src/proxy/admin/call-reports.ts';
 import { PodReports } from '../../../../src/proxy/admin/pod-reports.ts';
 import { readDialogFilter } from '../../../../src/proxy/calls/dialog-filter.ts';

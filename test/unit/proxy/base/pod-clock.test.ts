@@ -1,6 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
-import type { DialogRecord } from '../../../../src/dialog/record.ts';
-import { shiftTimes } from '../../../../src/dialog/shift-times.ts';
+import type { DialogRecord } from '../../../../src/dialog/record/record.ts';
+import { shiftTimes } from '../../../../src/dialog/record/shift-times.ts';
 import { PodClock } from '../../../../src/proxy/base/pod-clock.ts';
 import { encodePodMessage } from '../../../../src/proxy/cluster/pod-message.ts';
 import { encodeBinding } from '../../../../src/proxy/routing/location/binding.ts';

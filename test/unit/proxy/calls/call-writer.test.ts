@@ -1,5 +1,5 @@
 import { beforeEach, describe, expect, jest, test } from '@jest/globals';
-import { takeCSeq, takeOverRecord } from '../../../../src/dialog/epoch-cseq.ts';
+import { takeCSeq, takeOverRecord } from '../../../../src/dialog/messages/epoch-cseq.ts';
 import type { Runtime } from '../../../../src/proxy/base/runtime.ts';
 import type { Call } from '../../../../src/proxy/calls/call.ts';
 import type { CallTable } from '../../../../src/proxy/calls/call-table.ts';

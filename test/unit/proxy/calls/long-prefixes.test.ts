@@ -1,6 +1,6 @@
 import { expect, it } from '@jest/globals';
-import { rewriteUri } from '../../../../src/dialog/rewrite.ts';
-import { decodeRecord, encodeRecord } from '../../../../src/dialog/snapshot.ts';
+import { rewriteUri } from '../../../../src/dialog/rewriting/rewrite.ts';
+import { decodeRecord, encodeRecord } from '../../../../src/dialog/record/snapshot.ts';
 import { sampleRecord } from '../../dialog/sample-record.ts';
 import { proxyConfig } from '../fakes.ts';
 import { TwoPhones } from '../two-phones.ts';

@@ -1,6 +1,6 @@
 // Lets calls ring for a moment, and prints the share of their memory that V8 has moved to its old generation. Needs --expose-gc.
 import { getHeapSpaceStatistics } from 'node:v8';
-import { RingingCopies } from '../../../../src/proxy/calls/ringing-copies.ts';
+import { RingingCopies } from '../../../../src/proxy/calls/ringing/ringing-copies.ts';
 
 const CALLS = 2_000;
 const CALL_BYTES = 8_000;

@@ -1,5 +1,5 @@
 import { beforeEach, describe, expect, jest, test } from '@jest/globals';
-import { shardHash } from '../../../../src/dialog/token.ts';
+import { shardHash } from '../../../../src/dialog/addresses/token.ts';
 import { NewCallPlacement, ShardTable } from '../../../../src/proxy/cluster/placement.ts';
 import { SiteReach } from '../../../../src/proxy/cluster/reach/site-reach.ts';
 import { FakeMesh } from '../fakes.ts';

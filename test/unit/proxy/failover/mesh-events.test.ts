@@ -1,5 +1,5 @@
 import { beforeEach, describe, expect, jest, test } from '@jest/globals';
-import { decodeRecord } from '../../../../src/dialog/snapshot.ts';
+import { decodeRecord } from '../../../../src/dialog/record/snapshot.ts';
 import { encodePodMessage, type PodMessage } from '../../../../src/proxy/cluster/pod-message.ts';
 import { copyOfRecord, SHARD, takenOver } from '../fakes.ts';
 import { ALICE, BOB, CALLER, callersRequest, message, requestText, TestPod } from '../test-pod.ts';

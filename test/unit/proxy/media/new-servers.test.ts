@@ -1,6 +1,6 @@
 import { beforeEach, describe, expect, test } from '@jest/globals';
-import { offerForNewServer } from '../../../../src/dialog/server-offer.ts';
-import { decodeRecord, encodeRecord } from '../../../../src/dialog/snapshot.ts';
+import { offerForNewServer } from '../../../../src/dialog/sdp/server-offer.ts';
+import { decodeRecord, encodeRecord } from '../../../../src/dialog/record/snapshot.ts';
 import type { Call } from '../../../../src/proxy/calls/call.ts';
 import { descriptionAfterSwitch } from '../../../../src/proxy/media/new-servers.ts';
 import { sdpOf, type SipMessage } from '../../../../src/sip/index.ts';

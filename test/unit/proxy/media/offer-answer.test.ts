@@ -1,5 +1,5 @@
 import { beforeEach, describe, expect, test } from '@jest/globals';
-import type { LegIndex } from '../../../../src/dialog/record.ts';
+import type { LegIndex } from '../../../../src/dialog/record/record.ts';
 import { buildResponse, sdpOf, type SipMessage } from '../../../../src/sip/index.ts';
 import { copyOfRecord, EPOCH, proxyConfig, takenOver } from '../fakes.ts';
 import { CALLER, requestText, TestPod } from '../test-pod.ts';

@@ -1,5 +1,5 @@
 import { beforeEach, expect, test } from '@jest/globals';
-import { decodeRecord, encodeRecord } from '../../../../src/dialog/snapshot.ts';
+import { decodeRecord, encodeRecord } from '../../../../src/dialog/record/snapshot.ts';
 import { proxyConfig } from '../fakes.ts';
 import { CALLER, TestPod } from '../test-pod.ts';
 import { commands, onlyCall, pass, PBX, pod, RELAYS, setUp, speech, usePod } from './media-pod.ts';

@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import type { Leg } from '../../../../src/dialog/record.ts';
+import type { Leg } from '../../../../src/dialog/record/record.ts';
 import type { Call } from '../../../../src/proxy/calls/call.ts';
 import { buildResponse } from '../../../../src/sip/index.ts';
 import { proxyConfig } from '../fakes.ts';

@@ -1,6 +1,6 @@
 import { beforeEach, describe, expect, test } from '@jest/globals';
-import { decodeRecord, encodeRecord } from '../../../../src/dialog/snapshot.ts';
-import { buildCancel } from '../../../../src/dialog/cancel.ts';
+import { decodeRecord, encodeRecord } from '../../../../src/dialog/record/snapshot.ts';
+import { buildCancel } from '../../../../src/dialog/messages/cancel.ts';
 import { buildResponse } from '../../../../src/sip/index.ts';
 import { copyOfRecord, takenOver } from '../fakes.ts';
 import { message, requestText } from '../test-pod.ts';

@@ -1,5 +1,5 @@
 import { beforeEach, describe, expect, test } from '@jest/globals';
-import { tokenOfUri } from '../../../../src/dialog/token.ts';
+import { tokenOfUri } from '../../../../src/dialog/addresses/token.ts';
 import type { Call } from '../../../../src/proxy/calls/call.ts';
 import { EPOCH, POD, proxyConfig } from '../fakes.ts';
 import { CALLER, callersRequest, requestText, TestPod } from '../test-pod.ts';

@@ -1,6 +1,6 @@
 import { addressPair } from '../../../../common/address-bytes.ts';
 import { fnv1a } from '../../../../common/fnv.ts';
-import type { PeerAddress } from '../../../../dialog/record.ts';
+import type { PeerAddress } from '../../../../dialog/record/record.ts';
 
 /** The kinds of payload. Collectors know kind 100 (log), although the specification does not list it. */
 export const PAYLOAD = { sip: 1, log: 100 } as const;

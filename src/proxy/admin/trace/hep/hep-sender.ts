@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { maskForTrace } from '../../../../dialog/mask-secrets.ts';
+import { maskForTrace } from '../../../../dialog/privacy/mask-secrets.ts';
 import type { FindAddresses } from '../../../../runtime/address-lookup.ts';
 import type { HepSettings } from '../../../../schema/config/capture-settings.ts';
 import type { Runtime } from '../../../base/runtime.ts';

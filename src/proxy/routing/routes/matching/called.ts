@@ -1,6 +1,11 @@
 import { bracketed } from '../../../../common/host-port.ts';
 import type { Dialing } from '../../../../common/phone-number.ts';
-import { globalNumberIn, numberIn, unescaped, type UserOfUri } from '../../../../dialog/uri-number.ts';
+import {
+  globalNumberIn,
+  numberIn,
+  unescaped,
+  type UserOfUri,
+} from '../../../../dialog/addresses/uri-number.ts';
 import { allSpellings } from '../../../../numbers/spellings.ts';
 import { uriPort, type SipMessage } from '../../../../sip/index.ts';
 import { e164In } from './request-numbers.ts';

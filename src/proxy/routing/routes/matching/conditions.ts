@@ -5,8 +5,8 @@ import { NetworkList } from '../../../../runtime/network-list.ts';
 import { patternsIn, type RouteMatch } from '../../../../schema/routing/match-settings.ts';
 import { accountKey } from '../../../base/accounts/accounts.ts';
 import { RequestUriMatch, type UriFields } from './request-uri-match.ts';
-import type { Clue, Condition, Field, NamedCondition } from './clue.ts';
-import { ClueIndex } from './clue-index.ts';
+import type { IndexKey, Condition, Field, NamedCondition } from './index-key.ts';
+import { KeyIndex } from './key-index.ts';
 import { Glob } from './glob.ts';
 import { plainHeaderName, type Party } from './routed-request.ts';
 
@@ -62,28 +62,29 @@ export function* conditionsOf(match: RouteMatch, isBlock: boolean): Steps<NamedC
 
 function* sourceIn(networks: readonly string[]): Steps<Condition> {
   const list = new NetworkList();
-  const ways: Clue[][] = [];
+  const keySets: IndexKey[][] = [];
   for (const network of networks) {
     list.add(network);
-    ways.push([{ field: SOURCE, place: 'start', text: networkBits(network) }]);
+    keySets.push([{ field: SOURCE, place: 'start', text: networkBits(network) }]);
     yield;
   }
-  return { ways, holds: ({ source }) => list.has(source) };
+  return { keySets, holds: ({ source }) => list.has(source) };
 }
 
 function* anyOf(patterns: readonly string[], conditionOf: (pattern: string) => Condition): Steps<Condition> {
   const all: Condition[] = [];
-  const ways: (readonly Clue[])[] = [];
+  const keySets: (readonly IndexKey[])[] = [];
   for (const pattern of patterns) {
     const condition = conditionOf(pattern);
     all.push(condition);
-    ways.push(...condition.ways);
+    keySets.push(...condition.keySets);
     yield;
   }
-  if (all.length <= MAX_SCANNED) return { ways, holds: (request) => all.some((each) => each.holds(request)) };
-  const index = yield* ClueIndex.of(all.map((each) => [each]));
+  if (all.length <= MAX_SCANNED)
+    return { keySets, holds: (request) => all.some((each) => each.holds(request)) };
+  const index = yield* KeyIndex.of(all.map((each) => [each]));
   return {
-    ways,
+    keySets,
     holds: (request) => index.candidatesFor(request).some((at) => all[at]?.holds(request)),
   };
 }
@@ -91,7 +92,7 @@ function* anyOf(patterns: readonly string[], conditionOf: (pattern: string) => C
 function uriLike(party: Party, pattern: string): Condition {
   const match = new RequestUriMatch(pattern);
   return {
-    ways: match.waysIn(URI_FIELDS[party]),
+    keySets: match.keySetsIn(URI_FIELDS[party]),
     holds: (request) => request.uris(party).some((uri) => match.matches(uri)),
   };
 }
@@ -103,7 +104,7 @@ function blockedUriLike(party: Party, pattern: string): Condition {
     valuesIn: (request) => request.urisForBlock(party, MAX_FIXED).flatMap(({ users }) => users),
   };
   return {
-    ways: match.waysIn({ ...URI_FIELDS[party], user }),
+    keySets: match.keySetsIn({ ...URI_FIELDS[party], user }),
     holds: (request) => request.urisForBlock(party, match.fixed).some((uri) => match.matches(uri)),
   };
 }
@@ -111,7 +112,7 @@ function blockedUriLike(party: Party, pattern: string): Condition {
 function accountLike(pattern: string): Condition {
   const glob = new Glob(accountKey(pattern).split('*'));
   return {
-    ways: [glob.cluesIn(ACCOUNT)],
+    keySets: [glob.keysIn(ACCOUNT)],
     holds: (request) => ACCOUNT.valuesIn(request).some((value) => glob.matches(value)),
   };
 }
@@ -121,7 +122,7 @@ function headerLike(name: string, pattern: string): Condition {
   // Messages are read as Latin-1, one character for each byte.
   const glob = new Glob(Buffer.from(pattern.trim()).toString('latin1').toLowerCase().split('*'));
   return {
-    ways: [[{ field: HEADER_NAMES, place: 'start', text: name }, ...glob.cluesIn(field)]],
+    keySets: [[{ field: HEADER_NAMES, place: 'start', text: name }, ...glob.keysIn(field)]],
     holds: (request) => request.header(name).some((value) => glob.matches(value)),
   };
 }

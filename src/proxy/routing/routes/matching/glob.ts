@@ -1,7 +1,7 @@
-import type { Clue, Field } from './clue.ts';
+import type { IndexKey, Field } from './index-key.ts';
 
 /**
- * The longest clue inside a value. Finding such clues takes one look-up for each position and length, so lengths must
+ * The longest key inside a value. Finding such keys takes one look-up for each position and length, so lengths must
  * be few.
  */
 const MAX_INSIDE = 16;
@@ -38,15 +38,15 @@ export class Glob {
     return at <= text.length - this.#last.length;
   }
 
-  /** The clues that a value of this field must have to match the glob. */
-  cluesIn(field: Field): Clue[] {
-    const clues: Clue[] = [
+  /** The keys that a value of this field must have to match the glob. */
+  keysIn(field: Field): IndexKey[] {
+    const keys: IndexKey[] = [
       { field, place: 'start', text: this.#first },
       { field, place: 'end', text: this.#last ?? '' },
     ];
     for (const piece of this.#middle)
       for (const text of new Set([piece.slice(0, MAX_INSIDE), piece.slice(-MAX_INSIDE)]))
-        clues.push({ field, place: 'inside', text });
-    return clues.filter(({ text }) => text !== '');
+        keys.push({ field, place: 'inside', text });
+    return keys.filter(({ text }) => text !== '');
   }
 }

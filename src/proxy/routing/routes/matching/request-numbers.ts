@@ -1,6 +1,11 @@
 import type { Dialing } from '../../../../common/phone-number.ts';
-import type { CallNumbers } from '../../../../dialog/record.ts';
-import { globalNumberIn, numberIn, unescaped, type UserOfUri } from '../../../../dialog/uri-number.ts';
+import type { CallNumbers } from '../../../../dialog/record/record.ts';
+import {
+  globalNumberIn,
+  numberIn,
+  unescaped,
+  type UserOfUri,
+} from '../../../../dialog/addresses/uri-number.ts';
 import { e164Of } from '../../../../numbers/dialing.ts';
 import { dialledIn } from '../../../../numbers/number-keys.ts';
 import type { UserField } from '../../../../schema/config/proxy-config.ts';

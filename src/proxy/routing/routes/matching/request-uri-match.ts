@@ -1,9 +1,9 @@
 import { dialledNumber } from '../../../../common/phone-number.ts';
 import { parseRequestUriPattern, withoutSeparators } from '../../../../common/request-uri-pattern.ts';
-import { unescaped } from '../../../../dialog/uri-number.ts';
+import { unescaped } from '../../../../dialog/addresses/uri-number.ts';
 import { MAX_FIXED } from '../../../../numbers/spellings.ts';
 import type { Called } from './called.ts';
-import type { Clue, Field } from './clue.ts';
+import type { IndexKey, Field } from './index-key.ts';
 import { Glob } from './glob.ts';
 
 /** The fields of a request with these parts of a URI. */
@@ -46,9 +46,9 @@ export class RequestUriMatch {
     return this.#host.matches(called.host) && this.#port.matches(called.port) && this.#matchesUser(called);
   }
 
-  /** The clues of both ways in which a URI can match. */
-  waysIn({ address, host, user }: UriFields): Clue[][] {
-    return [this.#address.cluesIn(address), [...this.#user.cluesIn(user), ...this.#host.cluesIn(host)]];
+  /** The keys of both ways in which a URI can match. */
+  keySetsIn({ address, host, user }: UriFields): IndexKey[][] {
+    return [this.#address.keysIn(address), [...this.#user.keysIn(user), ...this.#host.keysIn(host)]];
   }
 
   #matchesUser({ isRegister, users }: Called): boolean {

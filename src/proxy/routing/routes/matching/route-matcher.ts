@@ -1,8 +1,8 @@
 import type { Steps } from '../../../../common/steps.ts';
 import type { RouteConfig } from '../../../../schema/config/proxy-config.ts';
 import { DEFAULT_METHODS } from '../../../../schema/routing/match-settings.ts';
-import { ClueIndex } from './clue-index.ts';
-import type { NamedCondition } from './clue.ts';
+import { KeyIndex } from './key-index.ts';
+import type { NamedCondition } from './index-key.ts';
 import { conditionsOf } from './conditions.ts';
 import type { RoutedRequest } from './routed-request.ts';
 
@@ -28,7 +28,7 @@ interface Miss {
 /** The routes from one listener. */
 interface ListenerRoutes {
   readonly entries: readonly Entry[];
-  readonly index: ClueIndex;
+  readonly index: KeyIndex;
 }
 
 /** Finds the routes whose `from` and `match` fit a request. */
@@ -48,7 +48,7 @@ export class RouteMatcher {
     }
     const matcher = new RouteMatcher();
     for (const [listener, entries] of byListener) {
-      const index = yield* ClueIndex.of(entries.map(({ conditions }) => conditions));
+      const index = yield* KeyIndex.of(entries.map(({ conditions }) => conditions));
       matcher.#byListener.set(listener, { entries, index });
     }
     return matcher;
@@ -91,7 +91,7 @@ function missOf({ conditions, methods, position }: Entry, request: RoutedRequest
   if (!methods.includes(method))
     return { position, failures: [`match.methods lacks ${method}`, ...failures], likeness: -1 };
   let likeness = 0;
-  for (const { field, text } of failed.flatMap(({ ways }) => ways.slice(0, MAX_COMPARED).flat()))
+  for (const { field, text } of failed.flatMap(({ keySets }) => keySets.slice(0, MAX_COMPARED).flat()))
     for (const value of field.valuesIn(request))
       while (likeness < text.length && value.startsWith(text.slice(0, likeness + 1))) likeness++;
   return { position, failures, likeness };

@@ -1,7 +1,7 @@
 import { isIP } from 'node:net';
 import { networkBits } from '../../../../common/network-bits.ts';
 import type { Dialing } from '../../../../common/phone-number.ts';
-import type { CallNumbers } from '../../../../dialog/record.ts';
+import type { CallNumbers } from '../../../../dialog/record/record.ts';
 import {
   H,
   headerId,

@@ -1,5 +1,5 @@
 import { expect, jest, test } from '@jest/globals';
-import { maskSecrets } from '../../../../../src/dialog/mask-secrets.ts';
+import { maskSecrets } from '../../../../../src/dialog/privacy/mask-secrets.ts';
 import { textOf } from '../../../../../src/proxy/cdr/cdr-text.ts';
 import { newLogger } from '../../../../../src/runtime/logger.ts';
 import { standardOutput } from '../../../../../src/runtime/standard-output.ts';

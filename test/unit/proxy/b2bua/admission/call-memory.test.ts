@@ -1,6 +1,6 @@
 import { expect, it } from '@jest/globals';
-import type { DialogRecord } from '../../../../../src/dialog/record.ts';
-import { encodeRecord } from '../../../../../src/dialog/snapshot.ts';
+import type { DialogRecord } from '../../../../../src/dialog/record/record.ts';
+import { encodeRecord } from '../../../../../src/dialog/record/snapshot.ts';
 import { CallRoom } from '../../../../../src/proxy/b2bua/admission/call-room.ts';
 import { MemoryBudget } from '../../../../../src/runtime/memory-budget.ts';
 import { sharesOf } from '../../../../../src/runtime/memory-shares.ts';

@@ -1,6 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
-import { rewriteUri } from '../../../../../src/dialog/rewrite.ts';
-import { decodeRecord, encodeRecord } from '../../../../../src/dialog/snapshot.ts';
+import { rewriteUri } from '../../../../../src/dialog/rewriting/rewrite.ts';
+import { decodeRecord, encodeRecord } from '../../../../../src/dialog/record/snapshot.ts';
 import {
   failure,
   FAILURES_BEFORE_PAUSE,

@@ -1,5 +1,5 @@
 import { beforeEach, describe, expect, test } from '@jest/globals';
-import { decodeRingingCall, encodeRingingCall } from '../../../../../src/proxy/calls/ringing-call.ts';
+import { decodeRingingCall, encodeRingingCall } from '../../../../../src/proxy/calls/ringing/ringing-call.ts';
 import { serverKey } from '../../../../../src/sip/index.ts';
 import { SHARD, takenOver } from '../../fakes.ts';
 import { CALLER, message, requestText } from '../../test-pod.ts';

@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
-import { buildLegRequest } from '../../../../../src/dialog/local-request.ts';
-import { decodeRecord, encodeRecord } from '../../../../../src/dialog/snapshot.ts';
+import { buildLegRequest } from '../../../../../src/dialog/messages/local-request.ts';
+import { decodeRecord, encodeRecord } from '../../../../../src/dialog/record/snapshot.ts';
 import { H } from '../../../../../src/sip/index.ts';
 import { RoutedPod } from '../../routed-pod.ts';
 import { callersRequest, message, requestText } from '../../test-pod.ts';

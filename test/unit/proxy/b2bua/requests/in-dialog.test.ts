@@ -1,6 +1,6 @@
 import { beforeEach, describe, expect, jest, test } from '@jest/globals';
 import { Resolver } from 'node:dns/promises';
-import { decodeRecord, encodeRecord } from '../../../../../src/dialog/snapshot.ts';
+import { decodeRecord, encodeRecord } from '../../../../../src/dialog/record/snapshot.ts';
 import type { Call } from '../../../../../src/proxy/calls/call.ts';
 import { buildResponse, H } from '../../../../../src/sip/index.ts';
 import { proxyConfig, EPOCH, copyOfRecord, SHARD, takenOver } from '../../fakes.ts';

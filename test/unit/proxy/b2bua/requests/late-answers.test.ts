@@ -1,6 +1,6 @@
 import { expect, jest, test } from '@jest/globals';
-import type { Leg } from '../../../../../src/dialog/record.ts';
-import { Forks } from '../../../../../src/proxy/calls/forks.ts';
+import type { Leg } from '../../../../../src/dialog/record/record.ts';
+import { Forks } from '../../../../../src/proxy/calls/ringing/forks.ts';
 import { LateAnswers } from '../../../../../src/proxy/b2bua/requests/late-answers.ts';
 import { buildResponse } from '../../../../../src/sip/index.ts';
 import { message, requestText, TestPod } from '../../test-pod.ts';

@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import { decodeRecord, encodeRecord } from '../../../../../src/dialog/snapshot.ts';
+import { decodeRecord, encodeRecord } from '../../../../../src/dialog/record/snapshot.ts';
 import { buildResponse } from '../../../../../src/sip/index.ts';
 import { copyOfRecord, proxyConfig, takenOver } from '../../fakes.ts';
 import { CALLER, endpointsRequest } from '../../test-pod.ts';

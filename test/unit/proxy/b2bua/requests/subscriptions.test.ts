@@ -1,5 +1,5 @@
 import { beforeEach, describe, expect, test } from '@jest/globals';
-import type { DialogRecord } from '../../../../../src/dialog/record.ts';
+import type { DialogRecord } from '../../../../../src/dialog/record/record.ts';
 import type { Flow } from '../../../../../src/proxy/transport/flow.ts';
 import { buildResponse, H, type HeaderLine, type SipMessage } from '../../../../../src/sip/index.ts';
 import { copyOfRecord, EPOCH, proxyConfig, SHARD, takenOver } from '../../fakes.ts';

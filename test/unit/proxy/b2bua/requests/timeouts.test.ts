@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import { decodeRingingCall, encodeRingingCall } from '../../../../../src/proxy/calls/ringing-call.ts';
+import { decodeRingingCall, encodeRingingCall } from '../../../../../src/proxy/calls/ringing/ringing-call.ts';
 import { proxyConfig, SHARD, takenOver } from '../../fakes.ts';
 import { CALLER, requestText, TestPod } from '../../test-pod.ts';
 

@@ -1,5 +1,5 @@
 import type { HookClient } from '../../../../../src/proxy/b2bua/hooks/hook-client.ts';
-import { decodeRecord, encodeRecord } from '../../../../../src/dialog/snapshot.ts';
+import { decodeRecord, encodeRecord } from '../../../../../src/dialog/record/snapshot.ts';
 import { buildResponse, H } from '../../../../../src/sip/index.ts';
 import { CALLER } from '../../test-pod.ts';
 import {

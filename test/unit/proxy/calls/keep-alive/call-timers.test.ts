@@ -1,5 +1,5 @@
 import { beforeEach, describe, expect, jest, test } from '@jest/globals';
-import type { SessionTimer } from '../../../../../src/dialog/record.ts';
+import type { SessionTimer } from '../../../../../src/dialog/record/record.ts';
 import type { Call } from '../../../../../src/proxy/calls/call.ts';
 import { buildResponse, H, type SipMessage } from '../../../../../src/sip/index.ts';
 import { EPOCH, POD, proxyConfig, SHARD } from '../../fakes.ts';

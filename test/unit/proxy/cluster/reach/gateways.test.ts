@@ -1,10 +1,10 @@
 import { expect, test } from '@jest/globals';
-import { Gateways } from '../../../../../src/proxy/cluster/reach/gateways.ts';
+import { GatewayPods } from '../../../../../src/proxy/cluster/reach/gateway-pods.ts';
 
 const SITE_OF = { a: 'fra', b: 'ams', c: 'ams' };
 
 /** Pod `a`, which has lost pod `b`. Only addresses that begin with 10 are private. */
-const gateways = new Gateways({
+const gateways = new GatewayPods({
   leaving: { has: () => false },
   mesh: { pod: 'a', alivePods: () => ['c'], isAlive: (pod) => pod === 'c' },
   registeredGateways: { accounts: new Map() },

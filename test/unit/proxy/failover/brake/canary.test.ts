@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import { publicPartOf } from '../../../../../src/dialog/token.ts';
+import { publicPartOf } from '../../../../../src/dialog/addresses/token.ts';
 import { Canary } from '../../../../../src/proxy/failover/brake/canary.ts';
 
 const PEER = 'target carrier';

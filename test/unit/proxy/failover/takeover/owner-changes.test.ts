@@ -1,5 +1,5 @@
 import { beforeEach, describe, expect, jest, test } from '@jest/globals';
-import type { DialogRecord } from '../../../../../src/dialog/record.ts';
+import type { DialogRecord } from '../../../../../src/dialog/record/record.ts';
 import type { TakenOver } from '../../../../../src/mesh/protocol/index.ts';
 import { ENTER } from '../../../../../src/proxy/base/edit-key.ts';
 import type { Call } from '../../../../../src/proxy/calls/call.ts';

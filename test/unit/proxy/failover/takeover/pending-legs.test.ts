@@ -1,5 +1,5 @@
 import { beforeEach, describe, expect, test } from '@jest/globals';
-import type { DialogRecord } from '../../../../../src/dialog/record.ts';
+import type { DialogRecord } from '../../../../../src/dialog/record/record.ts';
 import { encodePodMessage, type PodMessage } from '../../../../../src/proxy/cluster/pod-message.ts';
 import { sampleWithOpenInvite } from '../../../dialog/sample-record.ts';
 import { copyOfRecord, SHARD, takenOver } from '../../fakes.ts';

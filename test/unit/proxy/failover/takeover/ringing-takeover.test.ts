@@ -1,6 +1,6 @@
 import { beforeEach, describe, expect, test } from '@jest/globals';
 import type { TakenOver } from '../../../../../src/mesh/protocol/index.ts';
-import { decodeRingingCall, encodeRingingCall } from '../../../../../src/proxy/calls/ringing-call.ts';
+import { decodeRingingCall, encodeRingingCall } from '../../../../../src/proxy/calls/ringing/ringing-call.ts';
 import { encodePodMessage } from '../../../../../src/proxy/cluster/pod-message.ts';
 import { buildResponse, type SipMessage } from '../../../../../src/sip/index.ts';
 import { ANSWER, OFFER } from '../../../dialog/sample-record.ts';

@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import type { Leg } from '../../../../../src/dialog/record.ts';
+import type { Leg } from '../../../../../src/dialog/record/record.ts';
 import type { Call } from '../../../../../src/proxy/calls/call.ts';
 import { EPOCH, POD, proxyConfig } from '../../fakes.ts';
 import { callersRequest, message, TestPod } from '../../test-pod.ts';

@@ -1,6 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
-import { emptyLeg } from '../../../../../src/dialog/empty-record.ts';
-import type { DialogRecord, Leg } from '../../../../../src/dialog/record.ts';
+import { emptyLeg } from '../../../../../src/dialog/record/empty-record.ts';
+import type { DialogRecord, Leg } from '../../../../../src/dialog/record/record.ts';
 import { NextHops, type NextHopsParts } from '../../../../../src/proxy/routing/next-hop/next-hop.ts';
 import type { Flow } from '../../../../../src/proxy/transport/flow.ts';
 import type { Reach } from '../../../../../src/schema/config/proxy-config.ts';

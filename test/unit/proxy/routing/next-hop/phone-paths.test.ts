@@ -1,5 +1,5 @@
 import { beforeEach, describe, expect, test } from '@jest/globals';
-import { buildCancel } from '../../../../../src/dialog/cancel.ts';
+import { buildCancel } from '../../../../../src/dialog/messages/cancel.ts';
 import { buildResponse } from '../../../../../src/sip/index.ts';
 import { AccountPod, AGENT, CARRIER, TABLE, tableOf, textOf } from '../../b2bua/registrar/account-pod.ts';
 import { message, requestText } from '../../test-pod.ts';

@@ -1,6 +1,6 @@
 import { expect, it } from '@jest/globals';
-import type { DialogRecord, Leg } from '../../../../../src/dialog/record.ts';
-import { decodeRecord, encodeRecord } from '../../../../../src/dialog/snapshot.ts';
+import type { DialogRecord, Leg } from '../../../../../src/dialog/record/record.ts';
+import { decodeRecord, encodeRecord } from '../../../../../src/dialog/record/snapshot.ts';
 import { NextHops } from '../../../../../src/proxy/routing/next-hop/next-hop.ts';
 import { NamedSources } from '../../../../../src/proxy/transport/named-sources.ts';
 import { sampleRecord } from '../../../dialog/sample-record.ts';

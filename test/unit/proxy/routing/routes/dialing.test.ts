@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import { decodeRecord, encodeRecord } from '../../../../../src/dialog/snapshot.ts';
+import { decodeRecord, encodeRecord } from '../../../../../src/dialog/record/snapshot.ts';
 import { factsOf } from '../../../../../src/proxy/calls/dialog-filter.ts';
 import { withTables } from '../../../../../src/proxy/routing/numbers/numbered-routing.ts';
 import { sharedKeyOf } from '../../../../../src/proxy/routing/balancer/balance-key.ts';

@@ -1,6 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
 import { hookRequest } from '../../../../../src/proxy/b2bua/hooks/hook-request.ts';
-import { rewriteUri } from '../../../../../src/dialog/rewrite.ts';
+import { rewriteUri } from '../../../../../src/dialog/rewriting/rewrite.ts';
 import { hashInputOf } from '../../../../../src/proxy/routing/balancer/balance-key.ts';
 import type { Route } from '../../../../../src/proxy/routing/routes/routes.ts';
 import { buildResponse, H } from '../../../../../src/sip/index.ts';

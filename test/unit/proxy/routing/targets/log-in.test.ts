@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { hash } from 'node:crypto';
 import { join } from 'node:path';
-import { decodeRecord, encodeRecord } from '../../../../../src/dialog/snapshot.ts';
+import { decodeRecord, encodeRecord } from '../../../../../src/dialog/record/snapshot.ts';
 import type { Call } from '../../../../../src/proxy/calls/call.ts';
 import { buildResponse, H, type SipMessage } from '../../../../../src/sip/index.ts';
 import { OPEN_ROUTES, EPOCH, proxyConfig } from '../../fakes.ts';

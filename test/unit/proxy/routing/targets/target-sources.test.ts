@@ -2,7 +2,7 @@ import { afterAll, describe, expect, test } from '@jest/globals';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { decodeRecord, encodeRecord } from '../../../../../src/dialog/snapshot.ts';
+import { decodeRecord, encodeRecord } from '../../../../../src/dialog/record/snapshot.ts';
 import { routingWarnings } from '../../../../../src/proxy/base/config-warnings/routing-warnings.ts';
 import { buildResponse, H } from '../../../../../src/sip/index.ts';
 import { proxyConfig } from '../../fakes.ts';

@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, beforeEach, describe, expect, jest, test } from '@jest/globals';
-import type { PeerAddress } from '../../../../../src/dialog/record.ts';
+import type { PeerAddress } from '../../../../../src/dialog/record/record.ts';
 import { newDns } from '../../../../../src/proxy/transport/dns/name-servers.ts';
 import { EndpointNames } from '../../../../../src/proxy/transport/dns/endpoint-names.ts';
 import { DnsServer } from '../../../../dns-server.ts';

@@ -1,0 +1,35 @@
+import { directionOf, withoutHold } from '../../sip/index.ts';
+import type { DialogRecord, EditableRecord, LegIndex } from '../record/record.ts';
+
+const HOLDS = ['callerHolds', 'calleeHolds'] as const;
+
+/** Whether the endpoint of a leg has put the call on hold. */
+export function isHeldBy(record: DialogRecord, leg: LegIndex): boolean {
+  return record[HOLDS[leg]];
+}
+
+/**
+ * An endpoint's description with the directions that it wants. A hold that it has only accepted from the old server is
+ * removed.
+ */
+export function asWantedBy(record: DialogRecord, leg: LegIndex, sdp: string): string {
+  return record[HOLDS[leg]] || directionOf(sdp) === 'sendrecv' ? sdp : withoutHold(sdp);
+}
+
+/**
+ * Notes whether an endpoint's accepted offer holds the call. An offer that repeats the last direction is only a
+ * refresh.
+ */
+export function noteHoldInOffer(record: EditableRecord, leg: LegIndex, offer: string): void {
+  const direction = directionOf(offer);
+  if (direction === 'sendrecv') record[HOLDS[leg]] = false;
+  else record[HOLDS[leg]] ||= direction !== directionOf(record.legs[leg].sdpReceived);
+}
+
+/**
+ * Notes whether an endpoint's answer holds or resumes the call, as it may after an INVITE without an offer. Only the
+ * answer to a sendrecv offer counts, because any other offer restricts the direction itself.
+ */
+export function noteHoldInAnswer(record: EditableRecord, leg: LegIndex, offer: string, answer: string): void {
+  if (directionOf(offer) === 'sendrecv') record[HOLDS[leg]] = directionOf(answer) !== 'sendrecv';
+}
