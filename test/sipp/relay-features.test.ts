@@ -1,6 +1,6 @@
 import { createSocket } from 'node:dgram';
 import { once } from 'node:events';
-import { globSync, mkdtempSync, rmSync, statSync } from 'node:fs';
+import { globSync, mkdtempSync, readFileSync, rmSync, statSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, describe, expect, jest, test } from '@jest/globals';
@@ -168,7 +168,7 @@ async function throughFailures<Seen>(look: () => Seen): Promise<Seen[]> {
     expect(seen).toEqual(Array(3).fill('8 0 101'));
   });
 
-  test('rtpengine records into one file for each relay', async () => {
+  test('rtpengine records into one file for each relay, named after the CDR', async () => {
     await place(['record-call']);
     inboxes = [await stream(call.caller, rtp(PCMA)), await stream(call.callee, rtp(PCMA))];
     const sizes = await throughFailures(() =>
@@ -177,5 +177,11 @@ async function throughFailures<Seen>(look: () => Seen): Promise<Seen[]> {
     expect(sizes.map(({ length }) => length)).toEqual([1, 1, 2]);
     expect(sizes[1][0]).toBeGreaterThan(sizes[0][0] + 10_000);
     expect(Math.min(...sizes[2])).toBeGreaterThan(10_000);
+    const cdrId = () =>
+      /^\{"cdr":"([^"]+)"/m.exec(
+        fleet.pods.map(({ files }) => readFileSync(files.log, 'utf8')).join('\n'),
+      )?.[1];
+    await until(() => cdrId() !== undefined, WITHIN_MS, 'the CDR');
+    expect(globSync(`${folder}/pcaps/${cdrId()}*`)).toHaveLength(2);
   });
 });
