@@ -16,4 +16,4 @@ targets:
       from: { user: '4930123', domain: carrier.example }
       assertedIdentity: { user: '4930123', domain: carrier.example } # of anonymous callers, too
       to: { format: E164, domain: carrier.example }
-  - { name: second-trunk, addresses: [192.0.2.20] }
+  - { name: second-trunk, addresses: [192.0.2.20], probe: {} }

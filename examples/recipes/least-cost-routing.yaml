@@ -4,9 +4,9 @@ listeners:
   - { name: outside, sources: [192.0.2.3, 192.0.2.4, 192.0.2.5] } # lets these carriers call too
   - { name: inside, dialing: { country: DE, areaCode: '30' } }
 targets:
-  - { name: budget, addresses: [192.0.2.3] }
-  - { name: standard, addresses: [192.0.2.4] }
-  - { name: premium, addresses: [192.0.2.5] }
+  - { name: budget, addresses: [192.0.2.3], probe: {} }
+  - { name: standard, addresses: [192.0.2.4], probe: {} }
+  - { name: premium, addresses: [192.0.2.5], probe: {} }
 routes:
   - from: inside
     match: { requestUris: ['110', '112'] }

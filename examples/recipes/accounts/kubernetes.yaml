@@ -15,6 +15,6 @@ spec:
     - { from: customers, match: { account: '*' }, to: trunk, via: outside }
     - { from: outside, match: { requestUri: '+4930123*' }, to: office, overflow: [agent], via: customers }
   targets:
-    - { name: trunk, addresses: ['198.51.100.7:5060'] }
+    - { name: trunk, addresses: ['198.51.100.7:5060'], probe: {} }
     - { name: office, account: office }
     - { name: agent, account: agent }

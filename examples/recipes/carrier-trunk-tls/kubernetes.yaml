@@ -18,6 +18,7 @@ spec:
     - name: trunk
       addresses: ['sip.carrier.example;transport=tls']
       tls: { caSecretName: carrier-ca }       # only if the carrier has its own CA
+      probe: {}
       credentials: { secretName: carrier }
       register: { address: 4930123@carrier.example, via: outside }
       timeouts: { ringing: 15s }

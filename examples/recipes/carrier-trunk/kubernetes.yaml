@@ -18,6 +18,7 @@ spec:
   targets:
     - name: trunk
       addresses: [sip.carrier.example]
+      probe: {}
       credentials: { secretName: carrier }
       register: { address: 4930123@carrier.example, via: outside }
       timeouts: { ringing: 15s }
@@ -29,6 +30,7 @@ spec:
         to: { format: E164, domain: carrier.example }
     - name: second-trunk
       addresses: [192.0.2.20]
+      probe: {}
     - name: servers
       service: { name: pbx, port: 5060 }
   routes:

@@ -16,9 +16,9 @@ spec:
       contact: Service
       dialing: { country: DE, areaCode: '30' }
   targets:
-    - { name: budget, addresses: [192.0.2.3] }
-    - { name: standard, addresses: [192.0.2.4] }
-    - { name: premium, addresses: [192.0.2.5] }
+    - { name: budget, addresses: [192.0.2.3], probe: {} }
+    - { name: standard, addresses: [192.0.2.4], probe: {} }
+    - { name: premium, addresses: [192.0.2.5], probe: {} }
     - { name: servers, service: { name: pbx, port: 5060 } }
   routes:
     - from: inside

@@ -34,7 +34,7 @@ spec:
     - { from: inside, to: phones, via: outside }
   targets:
     - { name: servers, addresses: ['10.0.0.21:5060;transport=tcp'] }
-    - { name: trunk, addresses: ['198.51.100.9:5060;transport=tcp'] }
+    - { name: trunk, addresses: ['198.51.100.9:5060;transport=tcp'], probe: {} }
     - { name: phones, account: '*' }
   service: { listeners: [inside] }
   services:

@@ -18,5 +18,5 @@ spec:
         requestUri: { user: proj_example, removeParameters: ['*'], setParameters: [transport=tls] }
         to: { user: proj_example, removeParameters: ['*'] }
         setHeaders: [{ name: X-Called-Number, value: '{called}' }]
-    - { name: trunk, addresses: ['198.51.100.5:5060'], requestHost: Own }
+    - { name: trunk, addresses: ['198.51.100.5:5060'], probe: {}, requestHost: Own }
     - { name: relays, addresses: ['10.0.0.31:2223'], mediaRelays: {} }

@@ -17,4 +17,4 @@ spec:
       balance: LeastCalls
       probe: { intervalSeconds: 5, timeoutSeconds: 2, failureThreshold: 2 }
       whenServerLost: HangUp # ends the calls of a PBX that has died
-    - { name: trunk, addresses: ['198.51.100.5:5060'], requestHost: Own }
+    - { name: trunk, addresses: ['198.51.100.5:5060'], probe: {}, requestHost: Own }

@@ -15,6 +15,7 @@ spec:
     - name: trunk
       addresses: ['sip.telnyx.com;transport=udp']
       sources: [192.76.120.10, 64.16.250.10] # both addresses of the region
+      probe: {}
       credentials: { secretName: telnyx }
       requestHost: Own
       clusterCallsPerSecond: 20

@@ -19,6 +19,7 @@ spec:
     - name: trunk
       addresses: ['acme.pstn.ashburn.twilio.com;transport=tls', 'acme.pstn.umatilla.twilio.com;transport=tls']
       sources: [54.172.60.0/30, 54.244.51.0/30] # the same two edges
+      probe: {}
       credentials: { secretName: twilio }
       requestHost: Own
       clusterCallsPerSecond: 1 # the CPS of your trunk

@@ -22,6 +22,7 @@ spec:
       whenServerDrains: Replace
       transfers: Handle
     - name: trunk
+      probe: {}
       addresses: ['198.51.100.5:5060']
       requestHost: Own
       rewrite: { diversion: { copyFrom: FirstCalled } }

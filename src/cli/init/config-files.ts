@@ -109,6 +109,7 @@ function routingOf(setup: Setup): Lines {
     '  - name: trunk',
     `    addresses: ${listOf(trunk.map(formatTarget))}`,
     networks.length > 0 && `    sources: ${listOf(networks)} # its settings also hold for calls from there`,
+    '    probe: {}',
     '    requestHost: Own # whichever name of the proxies the servers dial',
     loginOf(setup),
     relays.length > 0 && ['  - name: relays', `    addresses: ${listOf(relays)}`, '    mediaRelays: {}'],
