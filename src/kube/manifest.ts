@@ -7,7 +7,8 @@ import type { KubeObject } from '../schema/resources/object-type.ts';
 import { sipClusterSchema } from '../schema/resources/sip-cluster-schema.ts';
 import { isPlainObject } from '../common/plain-object.ts';
 import { printable } from '../common/printable.ts';
-import { decodeUnicode, readBounded } from '../runtime/load-config.ts';
+import { readBounded } from '../runtime/load-config.ts';
+import { decodeText } from '../runtime/text-file.ts';
 import { parseYaml, type YamlDocument } from '../runtime/yaml-documents.ts';
 
 const STANDARD_INPUT = '-';
@@ -34,7 +35,7 @@ export interface WrittenObject {
 /** Reads a text file, or standard input if it is `-`. Throws ManifestError. */
 export function readManifestText(file: string): string {
   try {
-    return decodeUnicode(readBounded(file === STANDARD_INPUT ? 0 : file));
+    return decodeText(readBounded(file === STANDARD_INPUT ? 0 : file));
   } catch (error) {
     throw new ManifestError(`cannot read ${file}: ${error instanceof Error ? error.message : String(error)}`);
   }

@@ -1,11 +1,12 @@
-// Reads CSV files as people and spreadsheets write them: it detects the encoding, the delimiter and the header, and
+// Reads CSV files as people and spreadsheets write them: it detects the delimiter and the header, and
 // parses the rows in small steps, so that a large file does not block the event loop.
 
-import { isUtf8 } from 'node:buffer';
 import { pipeline } from 'node:stream/promises';
 import { setImmediate } from 'node:timers/promises';
 import { CsvError, parse, type Info, type Options } from 'csv-parse';
 import { parse as parseAtOnce } from 'csv-parse/sync';
+import { isUndecoded, NOT_UTF8 } from '../common/undecoded.ts';
+import { decoderFor } from '../runtime/text-file.ts';
 import { plainCell } from './number-cell.ts';
 import { Pace } from './pace.ts';
 
@@ -74,14 +75,14 @@ export interface CsvFile<Columns> extends CsvHeader<Columns> {
 }
 
 /**
- * Finds the encoding, delimiter and header of a file. If that fails, it returns the problem as words that follow the
+ * Finds the delimiter and header of a file. If that fails, it returns the problem as words that follow the
  * file's name.
  */
 export async function openCsv<Columns>(
   bytes: Uint8Array,
   format: CsvFormat<Columns>,
 ): Promise<CsvFile<Columns> | string> {
-  const decoder = new TextDecoder(encodingOf(bytes));
+  const decoder = decoderFor(bytes);
   const head = Buffer.from(decoder.decode(bytes.subarray(0, HEAD.bytes), { stream: true }));
   const header = whyNoText(head) ?? (await findHeader(head, format));
   if (typeof header === 'string') return header;
@@ -158,7 +159,9 @@ async function findHeader<Columns>(
       .find((name) => name !== undefined && names.indexOf(name) !== names.lastIndexOf(name));
     return twice === undefined ? header : `has two columns named ${twice}`;
   }
-  return `has no header: one of the first ${HEAD.rows} rows must name ${format.needed}`;
+  const damaged = head.toString().split(LINE_BREAK, HEAD.rows).findIndex(isUndecoded) + 1;
+  const hint = damaged === 0 ? '' : `; line ${damaged} ${NOT_UTF8}`;
+  return `has no header: one of the first ${HEAD.rows} rows must name ${format.needed}${hint}`;
 }
 
 /** The delimiters to try. In a file without a header, the comma loses a tie, since it may be a decimal comma. */
@@ -215,25 +218,25 @@ async function* piecesOf(bytes: Uint8Array): AsyncGenerator<Uint8Array> {
   }
 }
 
-/**
- * Detects the encoding of a file. UTF-16 without a byte order mark is recognised by its first character, which is
- * ASCII.
- */
-function encodingOf(bytes: Uint8Array): string {
-  const [first, second] = bytes;
-  if ((first === 0xff && second === 0xfe) || second === 0) return 'utf-16le';
-  if ((first === 0xfe && second === 0xff) || first === 0) return 'utf-16be';
-  return (first === 0xef && second === 0xbb) || isUtf8(bytes) ? 'utf-8' : 'windows-1252';
-}
-
 function whyNoText(head: Buffer): string | undefined {
   if (head.toString().trim() === '') return 'is empty';
   // The files of Excel, LibreOffice and Numbers are ZIP archives, and older ones have zeros at their beginning.
   const isBinary = head.includes(0) || head.indexOf('PK\u{3}\u{4}') === 0;
-  return isBinary ? 'is not text, but perhaps a workbook (xlsx, xls, ods): save the sheet as CSV' : undefined;
+  return isBinary
+    ? 'is not text, but perhaps a workbook (xlsx, xls, ods): save the sheet as CSV in UTF-8'
+    : undefined;
 }
 
-/** The name of a column without spaces, underscores, dots and hyphens. */
+/** Why a row is refused if one of the cells at these positions did not decode. */
+export function undecodedIn(cells: readonly string[], used: readonly number[]): string | undefined {
+  const at = used.find((position) => isUndecoded(cells[position] ?? ''));
+  return at === undefined ? undefined : `column ${at + 1} ${NOT_UTF8}`;
+}
+
+/**
+ * The name of a column without spaces, underscores, dots and hyphens. It also lacks what did not decode, so that a known column with
+ * such a name is refused instead of being ignored.
+ */
 export function plainName(cell: string): string {
-  return cell.replace(/[\s_.-]/g, '');
+  return cell.replace(/[\s_.\u{fffd}-]/gu, '');
 }

@@ -2,19 +2,18 @@
 
 /** Words and signs that are neither a code of ISO 4217 nor the usual symbol of a currency. */
 const WORDS: readonly (readonly [RegExp, RegExp])[] = [
-  // Some versions of Node decode the euro sign of Windows-1252 as a control character.
-  [/^(?:euros?|\u{80})$/u, /^EUR$/],
+  [/^euros?$/, /^EUR$/],
   [/^dollars?$/, /D$/],
   [/^(?:pounds?|sterling)$/, /^GBP$/],
   [/^(?:rs|rupees?)$/, /^(?:INR|LKR|MUR|NPR|PKR)$/],
   [/^(?:fr|francs?)$/, /F$/],
 ];
 /** A word, or a symbol with the letters before it, as in `US$`. */
-const TOKEN = /[a-z]{0,2}\p{Sc}|\u{80}|\p{L}+/gu;
+const TOKEN = /[a-z]{0,2}\p{Sc}|\p{L}+/gu;
 /** What may be joined to a currency in a header, as in `RateUSD`. The code ALL is more likely the English word. */
 const FILLER = /rates?|prices?|costs?|tariff?|preis|(?:per|pro)?min(?:ute)?s?|\ball\b/g;
 const IN_TITLE =
-  /(?:currency|w[äa]e?hrung|(?:rates?|prices?|preise)(?: are| quoted| shown)* in)\b[^\p{L}\p{Sc}\n]*([^\n,;|\t.]+)/u;
+  /(?:currency|w[äa\u{fffd}]e?hrung|(?:rates?|prices?|preise)(?: are| quoted| shown)* in)\b[^\p{L}\p{Sc}\u{fffd}\n]*([^\n,;|\t.]+)/u;
 
 /** The codes that each known word or symbol may stand for. It is filled at first use. */
 const codesByMark = new Map<string, readonly string[]>();

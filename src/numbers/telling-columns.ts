@@ -2,6 +2,7 @@
 // column refuses its table, unless the config says to ignore it.
 
 import { countryCodeOf } from '../common/phone-number.ts';
+import { isUndecoded, NOT_UTF8 } from '../common/undecoded.ts';
 import { plainName } from './csv-file.ts';
 import { plainCell } from './number-cell.ts';
 import type { Header } from './table-header.ts';
@@ -9,7 +10,7 @@ import { quoted } from './table-problems.ts';
 
 /** Matches the names of columns with dates or states, after their separators are removed. */
 const DATED =
-  /date|datum|effectiv|expir|valid|g[uü]e?ltig|activation|since$|until|timerec|^(?:start|end|from|to)(?:time|day|s?at|s?on)$|status|^state$/;
+  /date|datum|effectiv|expir|valid|g[uü]?e?ltig|activation|since$|until|timerec|^(?:start|end|from|to)(?:time|day|s?at|s?on)$|status|^state$/;
 /** Further names that stand for dates or states, but only beside prefixes or rates. */
 const DATED_IN_DECK =
   /^(?:start|begin|end|stop|from|to|eff|exp|action|change.*|(?:rate|code|prefix|route)state)$/;
@@ -18,7 +19,7 @@ const DATE =
   /^(?:\d{4}([./-])\d\d?\1\d\d?|\d\d?([./ -])(?:\d\d?|[a-z]{3,9})\2(?:\d\d){1,2}|[a-z]{3,9} \d\d?, \d{4})(?:[ T].*)?$/i;
 const CLOSED = /^(?:inactive|disabled|barred|blocked|closed|deleted|expired|removed|suspended|gesperrt)$/i;
 const COUNTRY_CODES =
-  /^(?:cc|country|(?:country|international|intl)(?:dial(?:l?ing)?|calling)?(?:code|prefix)e?s?|(?:calling|isd)code|(?:landes|l[äa]e?nder)(?:vorwahl|kennzahl|code))$/;
+  /^(?:cc|country|(?:country|international|intl)(?:dial(?:l?ing)?|calling)?(?:code|prefix)e?s?|(?:calling|isd)code|(?:landes|l[äa]?e?nder)(?:vorwahl|kennzahl|code))$/;
 const AREA_CODES =
   /^(?:(?:area|city|national(?:destination)?)(?:code|prefix)e?s?|ndc|npa|nxx|orts(?:vorwahl|netz\p{L}*))$/u;
 const CODE = /^[\d\s+(),;/|-]+$/;
@@ -55,7 +56,7 @@ export class TellingColumns {
       if (why === undefined) continue;
       this.#tests.delete(at);
       const name = this.#names[at] ?? '';
-      problems.push(`the column ${name === '' ? at + 1 : quoted(name)} ${why}`);
+      problems.push(`the column ${name === '' ? at + 1 : quoted(name)} ${isUndecoded(name) ? NOT_UTF8 : why}`);
     }
     return problems;
   }

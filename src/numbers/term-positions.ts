@@ -1,11 +1,11 @@
 import type { NamedColumns } from './table-columns.ts';
 
-/** The names of the columns for each term, without separators and without what stands in brackets. */
+/** The names of the columns for each term, without separators without what stands in brackets, and without an umlaut that did not decode. */
 const NAMES = {
   firstDay:
-    /^(?:date)?(?:effective(?:from|start)?|eff|valid(?:ity)?(?:from|since|start)|start|begin|from|first(?=da)|activation|since|g[uü]e?ltigab)(?:date|day|time|datetime|s?at|s?on)?(?:utc|gmt)?$/,
+    /^(?:date)?(?:effective(?:from|start)?|eff|valid(?:ity)?(?:from|since|start)|start|begin|from|first(?=da)|activation|since|g[uü]?e?ltigab)(?:date|day|time|datetime|s?at|s?on)?(?:utc|gmt)?$/,
   lastDay:
-    /^(?:date)?(?:expir(?:y|es?|ation)|exp|(?:valid(?:ity)?|effective)(?:to|until|till|thru|through|end)|end|stop|to|until|last(?=da)|g[uü]e?ltigbis)(?:date|day|time|datetime|s?at|s?on)?(?:utc|gmt)?$/,
+    /^(?:date)?(?:expir(?:y|es?|ation)|exp|(?:valid(?:ity)?|effective)(?:to|until|till|thru|through|end)|end|stop|to|until|last(?=da)|g[uü]?e?ltigbis)(?:date|day|time|datetime|s?at|s?on)?(?:utc|gmt)?$/,
   weight: /^(?:weight|share|gewicht)$/,
   reject: /^reject$/,
   state: /^(?:(?:rate|code|prefix|route)?(?:status|state|change|indicator)\p{L}*|action)$/u,
@@ -14,7 +14,7 @@ const NAMES = {
   enabled: /^(?:enabled|active)$/,
   callers: /^originationprefix(?:es)?$/,
   exact: /^exactmatch$/,
-  currency: /^(?:(?:rate|price|cost|billing)?(?:currency|ccy)(?:code|name|iso)?|curr?|w[äa]e?hrung)$/,
+  currency: /^(?:(?:rate|price|cost|billing)?(?:currency|ccy)(?:code|name|iso)?|curr?|w[äa]?e?hrung)$/,
   rate: /^(?:new|current|old|previous|peak|offpeak)?(?:rate|price|cost|tariff?|preis)(?!stat|chan|date|id$|cent|type|name|plan|code|indic|currency|ccy)|^(?:usd|eur|gbp)(?:per)?min/,
 } as const;
 

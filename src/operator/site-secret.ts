@@ -1,3 +1,4 @@
+import { decodeText } from '../runtime/text-file.ts';
 import type { Secret } from '../kube/objects.ts';
 import { KEY_RINGS } from '../reconcile/config/key-secret.ts';
 import type { KeyRingName, ObservedCluster } from '../reconcile/views/observed.ts';
@@ -56,5 +57,5 @@ export function siteKeyProblems(secret: SiteSecret): NonNullable<ObservedCluster
 
 function textIn(secret: Secret | undefined, ring: KeyRingName): string | undefined {
   const data = secret?.data?.[ring];
-  return data === undefined ? undefined : Buffer.from(data, 'base64').toString();
+  return data === undefined ? undefined : decodeText(Buffer.from(data, 'base64'));
 }

@@ -1,5 +1,6 @@
 import { closeSync, openSync, readSync } from 'node:fs';
 import { PROCESS_MEMORY } from './memory-shares.ts';
+import { decodeText } from './text-file.ts';
 import { parseYaml, type YamlDocument } from './yaml-documents.ts';
 
 /** The largest file that is read is the memory of the process divided by this. */
@@ -17,26 +18,23 @@ export interface FileProblem {
 /** The content of a file, or its errors. */
 export type Loaded<T> = { ok: true; value: T } | { ok: false; problems: FileProblem[] };
 
-/** Reads a text file in UTF-8. Never throws. */
+/** Reads a text file. Never throws. */
 export function loadText(file: string): Loaded<string> {
-  return load(file, (bytes) => bytes.toString('utf8'));
+  try {
+    return { ok: true, value: decodeText(readBounded(file)) };
+  } catch (error) {
+    const message = error instanceof Error ? error.message : String(error);
+    return { ok: false, problems: [{ path: '', code: 'CONFIG_UNREADABLE', message }] };
+  }
 }
 
 /** Reads the documents of a YAML or JSON file that are not empty. Never throws. */
 export function loadDocuments(file: string, memoryBytes?: number): Loaded<YamlDocument[]> {
-  const text = load(file, decodeUnicode);
+  const text = loadText(file);
   if (!text.ok) return text;
   const { documents, errors } = parseYaml(text.value, '1.2', memoryBytes);
   if (errors.length === 0) return { ok: true, value: documents };
   return { ok: false, problems: errors.map((error) => ({ path: '', code: 'CONFIG_SYNTAX', ...error })) };
-}
-
-/** Decodes UTF-8 or UTF-16, and drops a byte order mark. Without one, the first character must be ASCII (YAML 1.2 §5.2). */
-export function decodeUnicode(bytes: Uint8Array): string {
-  const [first, second] = bytes;
-  if ((first === 0xff && second === 0xfe) || second === 0) return new TextDecoder('utf-16le').decode(bytes);
-  if ((first === 0xfe && second === 0xff) || first === 0) return new TextDecoder('utf-16be').decode(bytes);
-  return new TextDecoder().decode(bytes);
 }
 
 /** Reads a file or a descriptor, which may be an endless pipe. Throws if that fails, or if it is too large to be parsed. */
@@ -58,13 +56,4 @@ export function readBounded(file: string | number): Buffer {
   throw new Error(
     `the file has more than ${Math.floor(maxBytes / 2 ** 20)} MiB, too much for the memory of this process`,
   );
-}
-
-function load(file: string, decode: (bytes: Buffer) => string): Loaded<string> {
-  try {
-    return { ok: true, value: decode(readBounded(file)) };
-  } catch (error) {
-    const message = error instanceof Error ? error.message : String(error);
-    return { ok: false, problems: [{ path: '', code: 'CONFIG_UNREADABLE', message }] };
-  }
 }

@@ -1,12 +1,14 @@
 import { lstatSync, readFileSync, statSync, type Stats } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { dirname } from 'node:path';
-import { isUtf8 } from 'node:buffer';
+import { TextDecoder } from 'node:util';
+import { isUndecoded, NOT_UTF8 } from '../common/undecoded.ts';
+
+const BYTE_ORDER_MARKS: Readonly<Record<string, string>> = { '255,254': 'utf-16le', '254,255': 'utf-16be' };
 
 /** A small file that a setting names. */
 export interface TextFile {
   readonly path: string;
-  /** The content. A file that is neither UTF-8 nor UTF-16 is read as latin1. */
   readonly text: string;
 }
 
@@ -24,7 +26,7 @@ export class FileError extends Error {
 /** Reads and decodes a file. Rejects with FileError. */
 export async function readTextFile(path: string): Promise<TextFile> {
   try {
-    return { path, text: decode(await readFile(path)) };
+    return { path, text: decodeText(await readFile(path)) };
   } catch (error) {
     throw unreadable(path, error);
   }
@@ -33,17 +35,26 @@ export async function readTextFile(path: string): Promise<TextFile> {
 /** Reads and decodes a file. Throws FileError. */
 export function readTextFileSync(path: string): TextFile {
   try {
-    return { path, text: decode(readFileSync(path)) };
+    return { path, text: decodeText(readFileSync(path)) };
   } catch (error) {
     throw unreadable(path, error);
   }
 }
 
-/** Decodes UTF-16 with a byte order mark, as Windows PowerShell writes it, or else UTF-8, or else latin1. */
-function decode(bytes: Buffer): string {
-  if (bytes[0] === 0xff && bytes[1] === 0xfe) return new TextDecoder('utf-16le').decode(bytes);
-  if (bytes[0] === 0xfe && bytes[1] === 0xff) return new TextDecoder('utf-16be').decode(bytes);
-  return isUtf8(bytes) ? new TextDecoder().decode(bytes) : bytes.toString('latin1');
+/** The value in a file that has nothing else, such as a password. Throws FileError if it did not decode. */
+export function valueIn({ path, text }: TextFile): string {
+  if (!isUndecoded(text)) return text.trim();
+  throw new FileError(`${path}:${text.split('\n').findIndex(isUndecoded) + 1}: the line ${NOT_UTF8}`);
+}
+
+/** The decoder for any file that users write: that of its byte order mark, or else UTF-8. */
+export function decoderFor(bytes: Uint8Array): TextDecoder {
+  return new TextDecoder(BYTE_ORDER_MARKS[bytes.subarray(0, 2).join()]);
+}
+
+/** The text of a user's file. Its reader refuses each value that it uses and that `isUndecoded`. */
+export function decodeText(bytes: Uint8Array): string {
+  return decoderFor(bytes).decode(bytes);
 }
 
 function unreadable(path: string, error: unknown): FileError {

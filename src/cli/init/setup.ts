@@ -1,7 +1,7 @@
 import { isIP, isIPv4 } from 'node:net';
 import { formatHostPort, splitHostPort } from '../../common/host-port.ts';
 import { SIP_PORT } from '../../common/transport.ts';
-import { FileError, readTextFileSync } from '../../runtime/text-file.ts';
+import { FileError, readTextFileSync, valueIn } from '../../runtime/text-file.ts';
 import { UsageError } from '../../runtime/usage-error.ts';
 import { VERSION } from '../../runtime/version.ts';
 import { parseJson } from '../../schema/base/parse-json.ts';
@@ -196,7 +196,7 @@ function loginIn(line: CommandLine): TrunkLogin | undefined {
 
 function passwordIn(path: string): string {
   try {
-    const password = readTextFileSync(path).text.trim();
+    const password = valueIn(readTextFileSync(path));
     if (password === '' || /[\r\n]/.test(password))
       throw new UsageError(`${path} must have one line, with only the password`);
     return password;

@@ -3,7 +3,7 @@ import { printable } from '../../common/printable.ts';
 import { ManifestError } from '../../kube/manifest.ts';
 import { previewInvite, type PreviewedRouting } from '../../proxy/routing/preview.ts';
 import { previewChoice, type AssumedAnswers } from '../../proxy/b2bua/hooks/preview.ts';
-import { decodeUnicode } from '../../runtime/load-config.ts';
+import { decodeText } from '../../runtime/text-file.ts';
 import { ParseFailure, parseMessage } from '../../sip/index.ts';
 import type { CommandLine } from '../command-line.ts';
 
@@ -53,7 +53,7 @@ function read(file: string): string {
     const bytes = readFileSync(file);
     // A SIP message starts with ASCII, so any other first byte begins a byte order mark. Otherwise the bytes stay as
     // they are.
-    return ((bytes[0] ?? 0) > LAST_ASCII ? Buffer.from(decodeUnicode(bytes)) : bytes).toString('latin1');
+    return ((bytes[0] ?? 0) > LAST_ASCII ? Buffer.from(decodeText(bytes)) : bytes).toString('latin1');
   } catch (error) {
     throw new ManifestError(error instanceof Error ? error.message : String(error));
   }

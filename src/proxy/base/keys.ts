@@ -1,5 +1,4 @@
 import { hash } from 'node:crypto';
-import { readFile } from 'node:fs/promises';
 import { isDeepStrictEqual } from 'node:util';
 import { RANDOM_DIGITS } from '../../common/dialog-id.ts';
 import { memoised } from '../../common/memoised.ts';
@@ -7,6 +6,7 @@ import { MAC_DIGITS, mintToken, shardHash, verifyToken, type Sign } from '../../
 import { ControlKeys } from '../../mesh/node/control-signature.ts';
 import { KeyRing } from '../../mesh/node/key-ring.ts';
 import type { Logger } from '../../runtime/logger.ts';
+import { readTextFile } from '../../runtime/text-file.ts';
 import { WatchedFiles } from '../../runtime/watched-files.ts';
 import type { MeshKey, ProxyConfig } from '../../schema/config/proxy-config.ts';
 import { parseKeyFile, type KeySection } from '../../schema/config/proxy-config-keys.ts';
@@ -76,7 +76,7 @@ export class PodKeys {
   #follow(section: KeySection, path: string | undefined, take: (keys: readonly MeshKey[]) => void): void {
     if (path === undefined) return;
     let known = this.#config[section]?.keys ?? [];
-    const file = new WatchedFiles(() => readFile(path, 'utf8'), {
+    const file = new WatchedFiles(async () => (await readTextFile(path)).text, {
       changed: (text) => {
         const parsed = parseKeyFile(text, section);
         this.refused.delete(path);

@@ -21,8 +21,8 @@ const OTHER_CONTENTS: readonly (readonly [label: RegExp, what: string])[] = [
   [/^PKCS7$/, 'a PKCS#7 bundle, which "openssl pkcs7 -print_certs" converts'],
 ];
 
-/** First bytes of a SEQUENCE in DER or BER, and of one that begins with version 3 (RFC 7292 §4). */
-const SEQUENCE = '0(?:[\\x00-\\x80]|\\x81.|\\x82..|\\x83...)';
+/** First bytes of a SEQUENCE in DER or BER, whose longer lengths do not decode, and of one that begins with version 3 (RFC 7292 §4). */
+const SEQUENCE = '0(?:[\\x00-\\x7f]|\\ufffd.{0,3})';
 const PKCS12 = new RegExp(`^${SEQUENCE}\\x02\\x01\\x03`, 's');
 const DER = new RegExp(`^${SEQUENCE}[0\\x02\\x06]`, 's');
 

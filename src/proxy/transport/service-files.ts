@@ -1,5 +1,5 @@
 import { BoundedMap } from '../../common/bounded-map.ts';
-import { FileError, readTextFileSync, type TextFile } from '../../runtime/text-file.ts';
+import { FileError, readTextFileSync, valueIn, type TextFile } from '../../runtime/text-file.ts';
 import { certificatesIn } from './pem.ts';
 
 /** How long the content of a file is used before it is read again, in ms. */
@@ -7,7 +7,7 @@ const CACHE_MS = 2_000;
 
 /** The token in a file. Throws FileError. */
 export function readToken(path: string): string {
-  const token = readTextFileSync(path).text.trim();
+  const token = valueIn(readTextFileSync(path));
   if (/^[!-~]+$/.test(token)) return token;
   throw new FileError(`${path} must have only the token, in ASCII and without spaces`);
 }

@@ -1,4 +1,5 @@
 import { fieldIn } from '../../common/plain-object.ts';
+import { isUndecoded, NOT_UTF8 } from '../../common/undecoded.ts';
 import { DocumentPosition } from '../base/document-position.ts';
 import type { Parsed } from '../base/problem.ts';
 import { meshKey } from './proxy-config-schema.ts';
@@ -46,6 +47,10 @@ export function keyFileText(keys: readonly MeshKey[]): string {
 
 // The message must not quote the line, which may be a secret.
 function readKey(line: string, section: KeySection, at: DocumentPosition): Draft<MeshKey> | undefined {
+  if (isUndecoded(line)) {
+    at.problem('CONFIG_VALUE', NOT_UTF8);
+    return undefined;
+  }
   const [, id, secret] = KEY_LINE.exec(line) ?? [];
   if (section === 'control' && secret !== undefined && !PUBLIC_KEY.test(secret)) {
     at.problem('CONFIG_VALUE', 'must be an id and an Ed25519 public key in base64url');

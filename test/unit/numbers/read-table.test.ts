@@ -16,11 +16,10 @@ describe('a table as a spreadsheet saves it', () => {
     ['no last line break', text.trimEnd()],
     ['a BOM', `\u{feff}${text}`],
     ['UTF-16', Buffer.from(`\u{feff}${text}`, 'utf16le')],
-    ['UTF-16 without a BOM', Buffer.from(text, 'utf16le')],
     ['UTF-16, big-endian', Buffer.from(`\u{feff}${text}`, 'utf16le').swap16()],
     [
-      'Windows-1252',
-      Buffer.from('number;target;x\n+49\xa030\x96123;pbx;M\xfcller\n089*;agents;\n', 'latin1'),
+      'Windows-1252 in a description',
+      Buffer.from('number;target;Pa\xeds\n+4930123;pbx;M\xfcller\n089*;agents;\n', 'latin1'),
     ],
     ['quotes and spaces', '"Number" , " TARGET"\n"+4930123", "pbx"\n 089* ,agents \n'],
     ['further columns', 'note;target;x;number\n"a;b";pbx;5" disk;+4930123\n1,2,3,4,5;agents;;089*\n'],
@@ -176,4 +175,36 @@ test('the keys of several ConfigMaps make one table', async () => {
     'ConfigMap three has no keys',
     'two/b.csv:3: 1 is a duplicate of one/a.csv:2: to try both, give each a whole number in a column priority',
   ]);
+});
+
+describe('a rate deck in Windows-1252', () => {
+  const problemsOf = async (text: string, columns = {}): Promise<string[]> => {
+    const file = { name: 'n.csv', target: 'a', columns, bytes: Buffer.from(text, 'latin1') };
+    return (await readTable([file], 'Rate')).problems.lines;
+  };
+
+  test('loads if only its title, descriptions, comments and notes have accents', async () => {
+    const deck = 'Tarifs été\nprefix;Désignation;rate;comment\n262;Réunion;0,1;à vérifier\nPrix indiqués hors taxes\n';
+    expect(await problemsOf(deck)).toEqual([]);
+  });
+
+  test.each([
+    ['a prefix', 'prefix;rate\n33;1\n49\xa030;1', 'n.csv:3: column 1'],
+    ['a rate', 'prefix;rate\n49;0,1 \x80', 'n.csv:2: column 2'],
+    ['a date', 'prefix;rate;valid from\n49;1;1. Mär 2026', 'n.csv:2: column 3'],
+    ['the header of dates', 'prefix;rate;Gültig bis\n49;1;', 'n.csv:1: column 3'],
+    ['the header of currencies', 'prefix;rate;Währung\n49;1;EUR', 'n.csv:1: column 3'],
+    ['the header of rates', 'Dial code;Rate (\xa2)\n49;1', 'n.csv:1: column 2'],
+    ['the header of prefixes', 'Dial\xa0code;Rate\n49;1', 'n.csv:1: column 1'],
+    ['the header of missing country codes', 'Ländervorwahl;prefix;rate\n49;30;1', 'n.csv:2: the column'],
+    ['the currency of its title', 'Rates in \xa3 per minute\nprefix;rate\n49;1', 'n.csv:2: the currency'],
+  ])('is refused for a character in %s', async (_what, text, place) => {
+    expect((await problemsOf(text))[0]).toMatch(new RegExp(`^${place} .*save the file as UTF-8$`));
+  });
+
+  test('is refused with that advice if the config names a column with an accent', async () => {
+    expect(await problemsOf('prefix;Gebühr\n49;1', { rate: 'Gebühr' })).toEqual([
+      expect.stringMatching(/line 1 .*save the file as UTF-8$/),
+    ]);
+  });
 });

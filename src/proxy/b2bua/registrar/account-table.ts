@@ -1,7 +1,7 @@
 // Builds a table of accounts from the rows of CSV files, and collects the problems and warnings of each row: duplicate
 // names, numbers that two accounts share, disabled accounts, and cells that a spreadsheet has changed.
 
-import { openCsv, nameOf, type CsvFile, type CsvSink } from '../../../numbers/csv-file.ts';
+import { openCsv, nameOf, undecodedIn, type CsvFile, type CsvSink } from '../../../numbers/csv-file.ts';
 import { plainCell } from '../../../numbers/number-cell.ts';
 import type { TableFile } from '../../../numbers/read-table.ts';
 import { quoted, TableProblems, type Place } from '../../../numbers/table-problems.ts';
@@ -86,6 +86,8 @@ class AccountRows {
   readonly #duplicates = new Map<string, Place>();
   /** The columns of the current file that can disable an account, by their positions. */
   #states: readonly [number, string][] = [];
+  /** The positions of the columns that are read in the current file. */
+  #used: readonly number[] = [];
   #numbers = 0;
 
   constructor(realm: string) {
@@ -97,7 +99,8 @@ class AccountRows {
     const counts = { accounts: 0, disabled: 0, withNumbers: 0 };
     const survey = { name: file, columns, isEmpty: true, hasNationalNumbers: false, ...counts };
     this.#files.push(survey);
-    const refusal = headerProblem(csv.names);
+    this.#used = columns.flatMap(({ use }, at) => (use === 'unread' ? [] : at));
+    const refusal = undecodedIn(csv.names, this.#used) ?? headerProblem(csv.names);
     if (refusal !== undefined) problem(csv.line, refusal);
     const ignored = ignoredIn(columns).slice(0, MAX_NAMED_COLUMNS).map(quoted);
     if (ignored.length > 0)
@@ -132,7 +135,7 @@ class AccountRows {
     const hasMore = cells.slice(names.length).some((cell) => cell.trim() !== '');
     const account = hasMore
       ? 'the row has more cells than the header: put a password with a delimiter in quotation marks'
-      : accountIn(cellAt);
+      : (undecodedIn(cells, this.#used) ?? accountIn(cellAt));
     if (typeof account === 'string') this.problems.add(place, account);
     if (typeof account !== 'object') return;
     const whole = this.#withState(this.#withNumbers(account, cellAt('number'), place, survey), cells, place);

@@ -1,5 +1,5 @@
 import { unescape } from 'node:querystring';
-import { FileError, type TextFile } from '../../../runtime/text-file.ts';
+import { FileError, valueIn, type TextFile } from '../../../runtime/text-file.ts';
 
 const URI = /^postgres(?:ql)?:\/\/(?:([^\0- /?]*)@)?([^\0- /?@]*)(?:\/([^\0- ?@]*))?(?:\?([^\0- @]*))?$/;
 const HOST = /^(\[[^\]]+\]|[^:[\]]*)(?::(\d*))?$/;
@@ -59,9 +59,10 @@ export class UriOptions {
    * Parses the URI in a file. Throws FileError if it is malformed, or has an unsupported option that may ask for
    * security.
    */
-  constructor({ path, text }: TextFile, environment: NodeJS.ProcessEnv) {
+  constructor(file: TextFile, environment: NodeJS.ProcessEnv) {
+    const { path } = file;
     this.#path = path;
-    const given = optionsIn(text.trim());
+    const given = optionsIn(valueIn(file));
     if (!given)
       throw new FileError(
         `${path} must have only a URI such as postgresql://USER:PASSWORD@HOST/DATABASE, with special characters percent-encoded`,

@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { reloadSignals } from '../../../runtime/reload-signal.ts';
-import { FileError, readTextFileSync } from '../../../runtime/text-file.ts';
+import { FileError, readTextFileSync, valueIn } from '../../../runtime/text-file.ts';
 import type { Runtime } from '../../base/runtime.ts';
 
 /** How long credentials are used before they are read again, in ms. SIGHUP ends that time. */
@@ -35,7 +35,7 @@ export function openCredentials(directory: string): CredentialFile[] {
 }
 
 function openFile(name: FileName, path: string): CredentialFile {
-  const text = readTextFileSync(path).text.trim();
+  const text = valueIn(readTextFileSync(path));
   // An account may have no password, so an empty file is still used.
   if (text === '')
     return { name, text, problem: new FileError(`${path} is empty: it needs the ${MEANINGS[name]}`) };

@@ -19,6 +19,8 @@ test.each([
   'POD_NAME=edge-1\nPOD_IP=10.0.0.12',
   'POD_NAME=edge-1\rPOD_IP=10.0.0.12\r',
   '\ufeffPOD_NAME=edge-1\r\nPOD_IP=10.0.0.12\r\n',
+  Buffer.from('\ufeffPOD_NAME=edge-1\r\nPOD_IP=10.0.0.12\r\n', 'utf16le'),
+  Buffer.from('OWNER=Müller\nPOD_NAME=edge-1 # Zürich\nPOD_IP=10.0.0.12', 'latin1'),
   "; it's the second machine\n\n POD_NAME = \"edge-1\"\n# POD_IP=10.0.0.11\nPOD_IP='10.0.0.12' \n",
 ])('a config gets its variables from the file %j beside it', (text) => {
   writeFileSync(join(folder, 'environment'), text);
@@ -37,4 +39,9 @@ test('a file of variables that cannot be read is a problem only if a variable is
     message: expect.stringContaining('environment'),
   });
   expect(read({ POD_NAME: 'edge-2', POD_IP: '10.0.0.13' }).ok).toBe(true);
+});
+
+test('a variable in use that did not decode is refused with its line', () => {
+  writeFileSync(join(folder, 'environment'), 'POD_IP=10.0.0.12\r\nPOD_NAME=zürich-1\r\n', 'latin1');
+  expect(read().problems[0].message).toMatch(/environment:2: .*save the file as UTF-8/);
 });

@@ -149,6 +149,17 @@ test('a CA file may have an expired certificate beside a valid one, and credenti
   expect(openCredentials(directory).map(({ text }) => text)).toEqual(['4930123', 'secret']);
 });
 
+test('a password in Windows-1252 is refused, and a certificate with such a remark is not', async () => {
+  const directory = directoryWith({
+    'ca.crt': Buffer.from(`friendlyName: Müller\n${ca}`, 'latin1'),
+    username: '4930123',
+    password: Buffer.from('café', 'latin1'),
+  });
+  expect(await problemsOf({}, { tls: { caDirectory: directory }, credentials: { directory } })).toEqual([
+    expect.stringMatching(/password:1: .*save the file as UTF-8$/),
+  ]);
+});
+
 test('every directory that a config names is opened, and has one problem if it does not exist', async () => {
   const directory = join(authority.directory, 'nowhere');
   const problems = await problemsOf(
