@@ -10,11 +10,17 @@ export const FILE_LIMITS: readonly FixedLimit[] = [
     beyond: 'The file is refused. With 512 MiB, the limit is 8 MiB.',
   },
   {
-    what: 'memory that is counted for a token: a name, a value, a punctuation mark, an indentation or a line break. Lists, maps and long values count as several.',
-    constant: ['runtime/yaml-bounds.ts', 'TOKEN_BYTES'],
+    what: 'memory that is counted for each character of a file',
+    constant: ['runtime/yaml-bounds.ts', 'CHARACTER_BYTES'],
     unit: 'bytes',
     beyond:
-      'The file is refused at the line where the memory of the process ends. 512 MiB hold about 25,000 short routes. `--check` counts with the memory of its own machine.',
+      'A file that needs more than the memory of the process is refused. 512 MiB hold about 14,000 short routes. `--check` counts with the memory of its own machine.',
+  },
+  {
+    what: 'further memory that is counted for each line break, and for each punctuation mark of YAML',
+    constant: ['runtime/yaml-bounds.ts', 'MARK_BYTES'],
+    unit: 'bytes',
+    beyond: REFUSED,
   },
   {
     what: 'lists, maps and merge keys within each other, also through aliases',
@@ -22,17 +28,11 @@ export const FILE_LIMITS: readonly FixedLimit[] = [
     beyond: REFUSED,
   },
   {
-    what: 'uses of a YAML anchor that is not empty, counting itself and uses through other aliases, but not merge keys',
-    constant: ['runtime/yaml-documents.ts', 'MAX_ALIAS_USES'],
-    beyond: REFUSED,
-  },
-  {
-    what: 'tokens that all aliases and merge keys expand to',
-    constant: ['runtime/yaml-bounds.ts', 'MAX_ALIASED_TOKENS'],
+    what: 'values that all aliases and merge keys expand to',
+    constant: ['runtime/yaml-bounds.ts', 'MAX_ALIASED_VALUES'],
     beyond: REFUSED,
   },
   { what: 'characters of a key', constant: ['runtime/yaml-bounds.ts', 'MAX_KEY_LENGTH'], beyond: REFUSED },
-  { what: 'documents of a file', constant: ['runtime/yaml-documents.ts', 'MAX_DOCUMENTS'], beyond: REFUSED },
   {
     what: 'syntax errors of a file',
     constant: ['runtime/yaml-documents.ts', 'MAX_ERRORS'],

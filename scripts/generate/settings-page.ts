@@ -37,7 +37,8 @@ a [JSON Schema](proxy-config.schema.json) of the usual spelling. [Errors](errors
 
 ## Spellings
 
-A file may be UTF-8 or UTF-16, with any line ends, anchors and merge keys (\`<<\`).
+Every file that you write is read as UTF-8, or as UTF-16 if it begins with that byte order mark. A value or header in another encoding is refused
+with its line. Comments and descriptions may have any bytes. A config file may have any line ends, anchors and merge keys (\`<<\`).
 
 | kind of value | spellings |
 |---|---|

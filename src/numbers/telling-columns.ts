@@ -56,7 +56,9 @@ export class TellingColumns {
       if (why === undefined) continue;
       this.#tests.delete(at);
       const name = this.#names[at] ?? '';
-      problems.push(`the column ${name === '' ? at + 1 : quoted(name)} ${isUndecoded(name) ? NOT_UTF8 : why}`);
+      problems.push(
+        `the column ${name === '' ? at + 1 : quoted(name)} ${isUndecoded(name) ? NOT_UTF8 : why}`,
+      );
     }
     return problems;
   }

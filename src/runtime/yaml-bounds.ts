@@ -1,41 +1,19 @@
-import {
-  isAlias,
-  isCollection,
-  isNode,
-  isPair,
-  isScalar,
-  Lexer,
-  Parser,
-  CST,
-  type Document,
-  type LineCounter,
-  type Node,
-} from 'yaml';
+// Keeps a YAML text within the memory of the process: by its size before it is parsed, and by what its aliases expand to.
 
-/** How deeply lists and maps may be nested. The limit is needed because the parser and the checks are recursive. */
+import { isAlias, isCollection, isScalar, visit, type Document, type Node } from 'yaml';
+
+/** How deeply lists and maps may be nested. The limit is needed because the checks of a document are recursive. */
 const MAX_DEPTH = 64;
-/** Aliases of aliases could expand a small file to more data than a process can hold. */
-const MAX_ALIASED_TOKENS = 1_000_000;
+/** Aliases of aliases could expand a small file to more values than can be checked in a few seconds. */
+const MAX_ALIASED_VALUES = 1_000_000;
 const MAX_KEY_LENGTH = 1024;
-/** The memory for reading and checking one token: a name, a value, a punctuation mark, a run of spaces or a line break. */
-const TOKEN_BYTES = 640;
-/** A value counts as a further token for so many characters. The parser builds one in double quotes character by character. */
-const TOKEN_LENGTH = { plain: 64, quoted: 8 } as const;
-/**
- * What a lexeme costs, in tokens. The start of a list, map or entry costs more; the lexer's mark before a value,
- * nothing.
- */
-const WEIGHTS: ReadonlyMap<string, number> = new Map([
-  ['[', 4],
-  ['{', 4],
-  ['-', 3],
-  ['?', 4],
-  [',', 2],
-  [' ', 0.25],
-  [CST.SCALAR, 0],
-]);
+/** The memory for parsing and checking one character, and what a line break or punctuation mark adds at worst. */
+const CHARACTER_BYTES = 80;
+const MARK_BYTES = 2048;
+/** The characters that may begin a node or an error. The quotation marks around a word, as in JSON, do not. */
+const MARK = /[\n,:?[\]{}&*!%\\-]|\.{3}|\r(?!\n)|["'](?![\w:,\r\n])/g;
 
-const TOO_DEEP = `lists, maps and merge keys are nested more than ${MAX_DEPTH} deep`;
+export const TOO_DEEP = `lists, maps and merge keys are nested more than ${MAX_DEPTH} deep`;
 
 /** Thrown to stop reading a YAML text, as when it exceeds a bound. */
 export class YamlRefusal extends Error {
@@ -47,93 +25,59 @@ export class YamlRefusal extends Error {
   }
 }
 
-/** The size of a value whose aliases are expanded. */
-interface Extent {
-  tokens: number;
-  depth: number;
-}
-
-/** Bounds the time and the memory that one YAML text takes. Its methods throw YamlRefusal. */
+/** Bounds the time and the memory that one YAML text takes. The constructor and `expand` throw YamlRefusal. */
 export class YamlBounds {
   readonly #memoryBytes: number;
-  readonly #anchors = new Map<unknown, Extent>();
-  #tokens = 0;
-  #aliasedTokens = 0;
+  #usedBytes = 0;
+  #aliasedValues = 0;
 
-  constructor(memoryBytes: number) {
+  constructor(text: string, memoryBytes: number) {
     this.#memoryBytes = memoryBytes;
+    this.#take(text.length * CHARACTER_BYTES, 0);
+    for (const marks = new RegExp(MARK); marks.test(text);) this.#take(MARK_BYTES, 0);
   }
 
-  /** The syntax trees of a text. */
-  *parse(text: string, lines: LineCounter): Generator<CST.Token> {
-    const parser = new Parser(lines.addNewLine);
-    lines.addNewLine(0);
-    for (const lexeme of new Lexer().lex(text)) {
-      this.#take(WEIGHTS.get(lexeme) ?? tokensIn(lexeme), parser.offset);
-      yield* parser.next(lexeme);
-      // The stack also has the document, and the current scalar.
-      if (parser.stack.length > MAX_DEPTH + 2) throw new YamlRefusal(parser.offset, TOO_DEEP);
-    }
-    yield* parser.end();
+  /**
+   * Replaces each alias by the node of its anchor. The library's `maxAliasCount` cannot do this job: it lets aliases of empty lists
+   * double without limit, and searches the whole document for each alias.
+   */
+  expand(document: Document): void {
+    const anchors = new Map<string, Node>();
+    /** Where the last alias is. A node that is written before it is being repeated. */
+    let aliasAt = 0;
+    visit(document, {
+      Node: (role, node, parents) => {
+        const [offset = 0] = node.range ?? [];
+        const length = isScalar(node) ? (node.source?.length ?? 0) : 0;
+        const refusal = (message: string): Error => new YamlRefusal(Math.max(offset, aliasAt), message);
+        if (isAlias(node)) {
+          aliasAt = offset;
+          const anchor = anchors.get(node.source);
+          if (anchor === undefined)
+            throw refusal(`*${node.source} is an alias without an anchor: if it is text, put it in quotes`);
+          if (parents.includes(anchor)) throw refusal(`the alias *${node.source} is part of its own anchor`);
+          return anchor;
+        }
+        if (role === 'key' && (isCollection(node) || length > MAX_KEY_LENGTH))
+          throw refusal(`a key must be text of at most ${MAX_KEY_LENGTH} characters`);
+        if (parents.filter(isCollection).length > MAX_DEPTH) throw refusal(TOO_DEEP);
+        if (offset < aliasAt) {
+          if (++this.#aliasedValues > MAX_ALIASED_VALUES)
+            throw refusal(`aliases expand to more than ${MAX_ALIASED_VALUES} values`);
+          this.#take(MARK_BYTES / 4 + length * CHARACTER_BYTES, aliasAt);
+        } else if (node.anchor !== undefined) anchors.set(node.anchor, node);
+        return undefined;
+      },
+    });
   }
 
-  /** Checks a document without errors before its aliases are expanded. */
-  checkExpansion(document: Document): void {
-    this.#extentOf(document.contents, document);
-  }
-
-  #extentOf(node: unknown, document: Document): Extent {
-    if (!isNode(node)) return { tokens: 0, depth: 0 };
-    if (isAlias(node)) return this.#expand(node.resolve(document), node.range?.[0]);
-    const extent = { tokens: isScalar(node) ? tokensIn(node.source ?? '') : 1, depth: 0 };
-    for (const part of partsOf(node, document)) {
-      const { depth, tokens } = this.#extentOf(part, document);
-      if (depth === MAX_DEPTH) throw new YamlRefusal((part as Node).range?.[0], TOO_DEEP);
-      extent.tokens += tokens;
-      extent.depth = Math.max(extent.depth, depth + 1);
-    }
-    if (node.anchor !== undefined) this.#anchors.set(node, extent);
-    return extent;
-  }
-
-  #expand(anchor: unknown, offset: number | undefined): Extent {
-    const extent = this.#anchors.get(anchor) ?? { tokens: 0, depth: 0 };
-    this.#aliasedTokens += extent.tokens;
-    if (this.#aliasedTokens > MAX_ALIASED_TOKENS)
-      throw new YamlRefusal(offset, `aliases expand to more than ${MAX_ALIASED_TOKENS} tokens`);
-    this.#take(extent.tokens, offset);
-    return extent;
-  }
-
-  #take(tokens: number, offset: number | undefined): void {
-    this.#tokens += tokens;
-    if (this.#tokens * TOKEN_BYTES <= this.#memoryBytes) return;
+  #take(bytes: number, offset: number): void {
+    this.#usedBytes += bytes;
+    if (this.#usedBytes <= this.#memoryBytes) return;
     const mib = Math.floor(this.#memoryBytes / 2 ** 20);
     throw new YamlRefusal(
       offset,
-      `the file is too large from here on for the ${mib} MiB of memory that are available: shorten it, for example with a number table, or add memory`,
+      `the file is too large for the ${mib} MiB of memory that are available: shorten it, for example with a number table, or add memory`,
     );
   }
-}
-
-function tokensIn(text: string): number {
-  let tokens = 1 + Math.floor(text.length / TOKEN_LENGTH[text.startsWith('"') ? 'quoted' : 'plain']);
-  // Line breaks and commas cost extra, since a value is split into lines, or at its commas if it stands for a list.
-  for (let at = 1; at < text.length; at++) if (text[at] === '\n' || text[at] === ',') tokens += 1 / 4;
-  return tokens;
-}
-
-/** The items of a list, or the keys and values of a map. */
-function partsOf(node: Node, document: Document): unknown[] {
-  const items: unknown[] = isCollection(node) ? node.items : [];
-  return items.flatMap((item) => {
-    if (!isPair<Node | null>(item)) return [item];
-    const key = isAlias(item.key) ? item.key.resolve(document) : item.key;
-    if (isCollection(key) || (key?.source ?? '').length > MAX_KEY_LENGTH)
-      throw new YamlRefusal(
-        item.key?.range?.[0],
-        `a key must be text of at most ${MAX_KEY_LENGTH} characters`,
-      );
-    return [item.key, item.value];
-  });
 }

@@ -1,20 +1,16 @@
 import {
-  Alias,
-  Composer,
-  isMap,
   isScalar,
   LineCounter,
+  parseAllDocuments,
   visit,
-  type CST,
   type Document,
   type ErrorCode,
-  type Scalar,
+  type ParsedNode,
   type Tags,
-  type YAMLMap,
-  type YAMLSeq,
 } from 'yaml';
+import { isUndecoded, NOT_UTF8 } from '../common/undecoded.ts';
 import { PROCESS_MEMORY } from './memory-shares.ts';
-import { YamlBounds, YamlRefusal } from './yaml-bounds.ts';
+import { TOO_DEEP, YamlBounds, YamlRefusal } from './yaml-bounds.ts';
 import { offsetOf } from './yaml-lines.ts';
 
 /** A document of a YAML or JSON file that is not empty. */
@@ -35,10 +31,7 @@ export interface YamlError {
 /** Kubernetes reads YAML 1.1, in which `no` is false and `010` is 8. JSON is a subset of both versions. */
 export type YamlVersion = '1.1' | '1.2';
 
-/** The parser's own limit on the uses of an anchor. It counts neither merge keys nor empty values; `YamlBounds` does. */
-const MAX_ALIAS_USES = 100;
-const MAX_DOCUMENTS = 10_000;
-/** Limits the errors that are collected. Each takes a kilobyte, and a text may have one for each character. */
+/** Further errors are not reported. */
 const MAX_ERRORS = 1_000;
 
 /** For mistakes that the parser describes in the terms of the YAML specification. */
@@ -46,6 +39,7 @@ const ADVICE: Partial<Record<ErrorCode, string>> = {
   BLOCK_AS_IMPLICIT_KEY: 'check the indentation, and put a value with ": " in quotes',
   MULTILINE_IMPLICIT_KEY: 'check the indentation, and that a colon and a space follow each name',
   BAD_SCALAR_START: 'put the value in quotes',
+  RESOURCE_EXHAUSTION: TOO_DEEP,
   BAD_ALIAS: 'put a value that starts with * or & in quotes',
 };
 
@@ -53,6 +47,7 @@ const ADVICE: Partial<Record<ErrorCode, string>> = {
 const PASTED: readonly (readonly [RegExp, string])[] = [
   [/^ *\t/, 'the line is indented with a tab: use spaces'],
   [/\u00a0/, 'the line has a no-break space (U+00A0): use an ordinary one'],
+  [/\0/, `the line ${NOT_UTF8}`],
   [/^```/, 'the line is a code fence of Markdown: remove it'],
 ];
 
@@ -67,52 +62,59 @@ export function parseYaml(
   version: YamlVersion,
   memoryBytes: number = PROCESS_MEMORY.limitBytes,
 ): ParsedYaml {
-  // Line breaks are normalised in pieces, because replacing millions of them at once takes forty times their size.
-  const text = given.replaceAll(/.{1,65536}\n?/gs, (piece) => piece.split(/\r\n?/).join('\n'));
   const lines = new LineCounter();
-  const lineAt = (offset: number): number => lines.linePos(offset).line;
-  const explained = ({ line, message }: YamlError): YamlError => {
-    const row = text.slice(lines.lineStarts[line - 1], lines.lineStarts[line]);
-    return { line, message: PASTED.find(([pattern]) => pattern.test(row))?.[1] ?? message };
-  };
-  const bounds = new YamlBounds(memoryBytes);
+  const lineAt = (offset: number): number => lines.linePos(offset).line || 1;
   try {
-    const parsed = compose(bounds.parse(text, lines), version);
-    const errors = parsed.flatMap((document) => errorsOf(document, lineAt)).map(explained);
-    if (errors.length > 0) return { documents: [], errors };
-    for (const document of parsed) bounds.checkExpansion(document);
-    return { documents: parsed.flatMap((document) => contentOf(document, lineAt) ?? []), errors };
+    const bounds = new YamlBounds(given, memoryBytes);
+    const text = given.replace(/\r\n?/g, '\n');
+    const parsed = parse(text, version, lines);
+    const found = 'empty' in parsed ? parsed.errors : parsed.flatMap((document) => document.errors);
+    const errors = new Map<number, YamlError>();
+    for (const { code, message, pos } of found.slice(0, MAX_ERRORS)) {
+      const line = lineAt(pos[0]);
+      // The further errors of a line follow from its first.
+      if (errors.has(line)) continue;
+      const row = text.slice(lines.lineStarts[line - 1], lines.lineStarts[line]);
+      const pasted = PASTED.find(([pattern]) => pattern.test(row))?.[1];
+      errors.set(line, { line, message: pasted ?? [message, ADVICE[code] ?? []].flat().join(': ') });
+    }
+    if (errors.size > 0) return { documents: [], errors: [...errors.values()] };
+    for (const document of parsed) {
+      bounds.expand(document);
+      checkScalars(document, text);
+    }
+    return { documents: parsed.flatMap((document) => contentOf(document, lineAt) ?? []), errors: [] };
   } catch (error) {
     if (!(error instanceof YamlRefusal)) throw error;
     return { documents: [], errors: [{ line: lineAt(error.offset), message: error.message }] };
   }
 }
 
-function compose(tokens: Iterable<CST.Token>, version: YamlVersion): Document.Parsed[] {
-  // `uniqueKeys` is off because the parser would compare each key with all others. `repeatedKeys` checks that instead.
-  const composer = new Composer({
-    version,
-    merge: true,
-    customTags: plainTags,
-    resolveKnownTags: false,
-    logLevel: 'error',
-    uniqueKeys: false,
-  });
-  // The parser has no option that limits its errors, so its private handler is wrapped.
-  const reporter = composer as unknown as { onError: (...problem: unknown[]) => void };
-  const { onError } = reporter;
-  let errors = 0;
-  reporter.onError = (source, code, message, isWarning): void => {
-    if (isWarning !== true && errors++ < MAX_ERRORS) onError(source, code, message);
-  };
-  const documents: Document.Parsed[] = [];
-  for (const token of tokens) {
-    documents.push(...composer.next(token));
-    if (documents.length === MAX_DOCUMENTS)
-      throw new YamlRefusal(token.offset, `the file has more than ${MAX_DOCUMENTS} documents`);
-    if (token.type === 'error' && errors++ >= MAX_ERRORS) break;
+function parse(
+  text: string,
+  version: YamlVersion,
+  lineCounter: LineCounter,
+): ReturnType<typeof parseAllDocuments<ParsedNode>> {
+  // A text may have an error for each character, and their stack traces would take most of the memory.
+  const { stackTraceLimit } = Error;
+  Error.stackTraceLimit = 0;
+  try {
+    // `uniqueKeys` is off because the parser would compare each key with all others. `checkScalars` finds repeated keys.
+    return parseAllDocuments(text, {
+      version,
+      lineCounter,
+      merge: true,
+      customTags: plainTags,
+      resolveKnownTags: false,
+      logLevel: 'error',
+      prettyErrors: false,
+      uniqueKeys: false,
+    });
+  } catch (error) {
+    throw error instanceof RangeError ? new YamlRefusal(lineCounter.lineStarts.at(-1), TOO_DEEP) : error;
+  } finally {
+    Error.stackTraceLimit = stackTraceLimit;
   }
-  return [...documents, ...composer.end(true, 0)];
 }
 
 /** The values of a parsed document; undefined if it is empty. */
@@ -122,7 +124,7 @@ function contentOf(document: Document.Parsed, lineAt: (offset: number) => number
     const value = valueOf(document, ['key']);
     return value === null ? undefined : { value, typed: valueOf(document, ['key', 'value']), lineOf };
   } catch (error) {
-    // An anchor has too many uses, or a merge key has no map.
+    // A merge key has no map.
     throw new YamlRefusal(offsetOf(document, ''), (error as Error).message);
   }
 }
@@ -137,54 +139,21 @@ function plainTags(tags: Tags): Tags {
   );
 }
 
-/** The first error of each line: the others follow from it. Ties each alias to its anchor. */
-function errorsOf(document: Document.Parsed, lineAt: (offset: number) => number): YamlError[] {
-  const errors = document.errors.map(({ code, message, pos: [offset] }) => ({
-    line: lineAt(offset),
-    message: [message, ADVICE[code]].filter((each) => each !== undefined).join(': '),
-  }));
-  const anchors = new Map<string, Scalar | YAMLMap | YAMLSeq>();
+/** Throws YamlRefusal for a repeated key, and for a name or value that did not decode. */
+function checkScalars(document: Document.Parsed, text: string): void {
   visit(document, {
-    Value(_key, node) {
-      if (node.anchor !== undefined) anchors.set(node.anchor, node);
-      for (const { range } of isMap(node) ? repeatedKeys(node) : [])
-        errors.push({ line: lineAt(range?.[0] ?? 0), message: 'Map keys must be unique' });
+    Map(_role, { items }) {
+      const seen = new Set<unknown>();
+      for (const key of items.map((pair) => pair.key).filter(isScalar)) {
+        if (seen.has(key.value)) throw new YamlRefusal(key.range?.[0], 'Map keys must be unique');
+        seen.add(key.value);
+      }
     },
-    Alias(_key, alias, parents) {
-      const { source, range } = alias;
-      const anchor = anchors.get(source);
-      if (anchor) tie(alias, anchor);
-      const line = lineAt(range?.[0] ?? 0);
-      if (anchor === undefined)
-        errors.push({
-          line,
-          message: `*${source} is an alias without an anchor: if it is text, put it in quotes`,
-        });
-      else if (parents.some((each) => each === anchor))
-        errors.push({ line, message: `the alias *${source} is part of its own anchor` });
+    Scalar(_role, { range, source = '' }) {
+      // A value of several lines is a file, such as a table in a ConfigMap, whose own reader knows which parts are in use.
+      if (range && !source.includes('\n') && isUndecoded(text.slice(range[0], range[1])))
+        throw new YamlRefusal(range[0], `the line ${NOT_UTF8}`);
     },
-  });
-  const seen = new Set<number>();
-  return errors.filter(({ line }) => !seen.has(line) && seen.add(line));
-}
-
-/**
- * Binds an alias to its anchor, for which the parser would otherwise search the document at each use. The parser still
- * counts the uses, except those by merge keys.
- */
-function tie(alias: Alias, anchor: Scalar | YAMLMap | YAMLSeq): void {
-  alias.resolve = () => anchor;
-  alias.toJSON = (key, context) =>
-    new Alias(alias.source).toJSON(key, context && { ...context, aliasResolveCache: [anchor] });
-}
-
-function repeatedKeys({ items }: YAMLMap): Scalar[] {
-  const seen = new Set<unknown>();
-  return items.flatMap(({ key }) => {
-    if (!isScalar(key)) return [];
-    if (seen.has(key.value)) return [key];
-    seen.add(key.value);
-    return [];
   });
 }
 
@@ -194,5 +163,5 @@ function valueOf(document: Document.Parsed, asTyped: readonly ('key' | 'value')[
     if (!isScalar(node) || !asTyped.includes(role === 'key' ? 'key' : 'value')) return;
     if (typeof node.value === 'number' || typeof node.value === 'boolean') node.value = node.source;
   });
-  return document.toJS({ maxAliasCount: MAX_ALIAS_USES });
+  return document.toJS();
 }

@@ -1,4 +1,4 @@
-import { isAlias, isMap, isNode, isScalar, isSeq, type Document, type Pair, type YAMLMap } from 'yaml';
+import { isMap, isNode, isScalar, isSeq, type Document, type Pair, type YAMLMap } from 'yaml';
 
 const MERGE_KEY = '<<';
 const INDEX = /^\[(\d+)\]/;
@@ -14,19 +14,19 @@ interface Step {
 
 /**
  * Where the value at a path such as `listeners[0].port` begins in the text of a document. If there is no such value, where the nearest
- * one around it begins. Aliases and merge keys lead to where the value is written.
+ * one around it begins. The aliases must be expanded. They and merge keys lead to where the value is written.
  */
 export function offsetOf(document: Document, path: string): number {
   let offset = 0;
   let step: Step | undefined = { name: document.contents, value: document.contents, rest: path };
   while (step !== undefined) {
     if (isNode(step.name)) offset = step.name.range?.[0] ?? offset;
-    step = stepInto(document, resolved(document, step.value), step.rest.replace(/^\./, ''));
+    step = stepInto(step.value, step.rest.replace(/^\./, ''));
   }
   return offset;
 }
 
-function stepInto(document: Document, node: unknown, path: string): Step | undefined {
+function stepInto(node: unknown, path: string): Step | undefined {
   const [index, position] = INDEX.exec(path) ?? [];
   if (index !== undefined) {
     // A single value may stand for a list.
@@ -37,18 +37,18 @@ function stepInto(document: Document, node: unknown, path: string): Step | undef
   }
   if (!isMap(node) || path === '') return undefined;
   // Keys may contain dots, as those of labels do.
-  const pairs = pairsByKey(document, node);
+  const pairs = pairsByKey(node);
   const pair = [...path.matchAll(/[.[ ]|$/g)]
     .flatMap(({ index: end }) => pairs.get(path.slice(0, end)) ?? [])
     .at(-1);
   return pair && { name: pair.key, value: pair.value, rest: path.slice(keyOf(pair).length) };
 }
 
-function pairsByKey(document: Document, map: YAMLMap): ReadonlyMap<string, Pair> {
+function pairsByKey(map: YAMLMap): ReadonlyMap<string, Pair> {
   const pairs =
     PAIRS.get(map) ??
     new Map(
-      pairsOf(document, map, new Set())
+      pairsOf(map)
         .reverse()
         .map((pair) => [keyOf(pair), pair]),
     );
@@ -57,22 +57,14 @@ function pairsByKey(document: Document, map: YAMLMap): ReadonlyMap<string, Pair>
 }
 
 /** The pairs of a map, followed by those that it merges. */
-function pairsOf(document: Document, map: YAMLMap, seen: Set<YAMLMap>): Pair[] {
-  if (seen.has(map)) return [];
-  seen.add(map);
+function pairsOf(map: YAMLMap): Pair[] {
   const merged = map.items
     .filter((pair) => keyOf(pair) === MERGE_KEY)
-    .map(({ value }) => resolved(document, value))
-    .flatMap((value) => (isSeq(value) ? value.items : [value]))
-    .map((each) => resolved(document, each))
-    .flatMap((each) => (isMap(each) ? pairsOf(document, each, seen) : []));
+    .flatMap(({ value }) => (isSeq(value) ? value.items : [value]))
+    .flatMap((each) => (isMap(each) ? pairsOf(each) : []));
   return [...map.items, ...merged];
 }
 
 function keyOf({ key }: Pair): string {
   return isScalar(key) ? (key.source ?? '') : '';
-}
-
-function resolved(document: Document, node: unknown): unknown {
-  return isAlias(node) ? node.resolve(document) : node;
 }

@@ -1,11 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
 import { parseManifest, readManifest } from '../../../src/kube/manifest.ts';
 
-/** Defines a list of ten aliases. */
-function lists(name: string, of: string): string {
-  return `${name}: &${name} [${Array(10).fill(`*${of}`).join(', ')}]\n`;
-}
-
 describe('readManifest', () => {
   test('returns the objects of all documents and the items of Lists', () => {
     const one = '{ apiVersion: v1, kind: Pod, metadata: { name: a } }';
@@ -40,7 +35,7 @@ describe('readManifest', () => {
     ['roster: {}', 'this is a config file for "rehome proxy"'],
     ['{ apiVersion: v1, kind: Pod, metadata: { name: 49 } }', 'metadata.name must be text'],
     ['a: *nowhere', 'nowhere'],
-    [`a: &a [x, x]\n${lists('b', 'a')}${lists('c', 'b')}${lists('d', 'c')}`, 'alias'],
+    ['a: 1\nb: M\ufffdller', 'f:2: the line has a character that is not UTF-8'],
   ])('rejects %j with a message of one line', (text, message) => {
     const refused = expect.objectContaining({
       name: 'ManifestError',
@@ -48,6 +43,12 @@ describe('readManifest', () => {
     });
     expect(() => parseManifest(text, 'f')).toThrow(refused);
     expect(() => parseManifest(text, 'f')).toThrow(message);
+  });
+
+  test('leaves a table in a ConfigMap to its own reader, whatever its descriptions have', () => {
+    const text =
+      'apiVersion: v1\nkind: ConfigMap\nmetadata: { name: a }\ndata:\n  a.csv: |\n    262,R\ufffdunion\n';
+    expect(parseManifest(text, 'f')).toMatchObject([{ data: { 'a.csv': '262,R\ufffdunion\n' } }]);
   });
 
   test('names a file that cannot be read', () => {

@@ -184,7 +184,8 @@ describe('a rate deck in Windows-1252', () => {
   };
 
   test('loads if only its title, descriptions, comments and notes have accents', async () => {
-    const deck = 'Tarifs été\nprefix;Désignation;rate;comment\n262;Réunion;0,1;à vérifier\nPrix indiqués hors taxes\n';
+    const deck =
+      'Tarifs été\nprefix;Désignation;rate;comment\n262;Réunion;0,1;à vérifier\nPrix indiqués hors taxes\n';
     expect(await problemsOf(deck)).toEqual([]);
   });
 

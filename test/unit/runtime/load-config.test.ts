@@ -41,10 +41,6 @@ describe('loadDocuments', () => {
     ['an undefined alias', 'a: *b\n'],
     ['an alias inside its anchor', 'a: &a [*a]\n'],
     ['a merge key without a map', '<<: 5\n'],
-    [
-      'aliases that expand to too much data',
-      `a: &a [x,x,x,x,x,x,x,x,x]\nb: &b [${'*a,'.repeat(9)}]\nc: &c [${'*b,'.repeat(9)}]\nd: [${'*c,'.repeat(9)}]\n`,
-    ],
   ])('reports %s as a syntax error', (_what, text) => {
     expect(codes(load(text))).toContain('CONFIG_SYNTAX');
   });

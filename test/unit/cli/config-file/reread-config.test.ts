@@ -25,7 +25,7 @@ test('the memory that a reload has just left behind counts as free for the next'
 test.each([
   ['no memory is left', 470, 470, /does not fit/],
   ['the memory runs out meanwhile', 200, 490, /does not fit/],
-  ['the file needs more than is left', 457.25, 457.25, /too large from here on .*witness\.yaml:\d+/],
+  ['the file needs more than is left', 457.25, 457.25, /too large for .*witness\.yaml:\d+/],
 ])('a reload is refused if %s', async (_when, first, later, problem) => {
   expect(await reread(first, later)).toEqual({ ok: false, problems: [expect.stringMatching(problem)] });
 });

@@ -20,7 +20,10 @@ test.each([
   ['in UTF-16', Buffer.from('\ufeffusername\tpassword\tmaxCalls\r\n0301\ta,b é \t5', 'utf16le')],
   [
     'with Windows-1252 in a column that is ignored',
-    Buffer.concat([Buffer.from('username;password;maxCalls;name\n0301;a,b é;5;'), Buffer.from('Müller', 'latin1')]),
+    Buffer.concat([
+      Buffer.from('username;password;maxCalls;name\n0301;a,b é;5;'),
+      Buffer.from('Müller', 'latin1'),
+    ]),
   ],
 ])('a table is read %s', async (_name, content) => {
   const { problems, table } = await read(content);
@@ -33,7 +36,11 @@ test.each([
 test.each([
   ['a password', 'username,password\noffice,secret\nshop,café\n', 'a.csv:3: column 2'],
   ['a username', 'username,password\nbüro,secret\n', 'a.csv:2: column 1'],
-  ['the name of a column that disables', 'username,password,blocked\xa0\nshop,secret,yes\n', 'a.csv:1: column 3'],
+  [
+    'the name of a column that disables',
+    'username,password,blocked\xa0\nshop,secret,yes\n',
+    'a.csv:1: column 3',
+  ],
 ])('a table with Windows-1252 in %s is refused at that line', async (_what, text, place) => {
   const { problems } = await read(Buffer.from(text, 'latin1'));
   expect(problems.lines[0]).toBe(`${place} has a character that is not UTF-8: save the file as UTF-8`);
