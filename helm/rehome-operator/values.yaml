@@ -45,8 +45,8 @@ rbac:
   # -- Create the role `NAMESPACE:NAME-commands` for `rehome status`, `calls`, `registrations`, `trace` and `ui`, bound to nobody.
   # Its holder can send a GET to any port of any pod where it is bound, and so read calls and drain servers.
   commands: true
-  # -- Allow the operator to write the finalizers of SipClusters and to delete the Secret `rehome-keys`. Needed only with the
-  # admission plugin OwnerReferencesPermissionEnforcement, as on OpenShift.
+  # -- Allow the operator to write the finalizers of SipClusters and to delete ConfigMaps, budgets and the Secret `rehome-keys`. Needed only with the
+  # admission plugin OwnerReferencesPermissionEnforcement, as on OpenShift, which asks for that before an object gets an owner.
   finalizers: true
 
 policy:

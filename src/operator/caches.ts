@@ -20,6 +20,7 @@ import {
 } from '../kube/kinds.ts';
 import type { ConfigMap, NetworkPolicy, Pod, PodDisruptionBudget, Secret, Service } from '../kube/objects.ts';
 import { KEY_SECRET } from '../reconcile/config/key-secret.ts';
+import { hasController, isOwnedBy } from '../reconcile/owner.ts';
 import { NodeCache } from './node-cache.ts';
 import type { ClusterObjects } from './observe.ts';
 import { SelectedWatches } from './selected-watches.ts';
@@ -29,6 +30,7 @@ import { tableConfigMaps } from './cluster-tables.ts';
 import { targetServices } from './target-services.ts';
 import { named, TargetWatches } from './target-watches.ts';
 import { trimMetadata, trimOwn } from './trimmed-objects.ts';
+import { voteRecordName } from './vote/vote-objects.ts';
 
 export interface CachesParts extends InformerParts {
   /** Empty for all namespaces. */
@@ -140,14 +142,11 @@ export class Caches {
     return this.#clusters.list();
   }
 
-  /** Keys of all clusters, and of missing clusters that DialogShards refer to or that have keys. */
+  /** Keys of all clusters, and of missing clusters that DialogShards refer to. */
   keys(): string[] {
     const clusters = this.#clusters.list().map(({ metadata }) => keyOf(metadata, metadata.name));
     const shards = this.#shards.list().map((shard) => keyOf(shard.metadata, clusterOf(shard)));
-    const secrets = this.#keySecrets
-      .list()
-      .flatMap(({ metadata, data }) => clustersWithKeys(data).map((cluster) => keyOf(metadata, cluster)));
-    return [...new Set([...clusters, ...shards, ...secrets])];
+    return [...new Set([...clusters, ...shards])];
   }
 
   /** The DialogShards that refer to a cluster, which may be missing. */
@@ -172,7 +171,8 @@ export class Caches {
       object === undefined || isOfFormer(object) ? undefined : object;
     const allPods = this.#pods.list();
     const near = allPods.filter((pod) => pod.metadata.namespace === namespace);
-    const isOwn = (pod: Pod): boolean => labelOf(pod) === name && !isOfFormer(pod);
+    const isOwn = (pod: Pod): boolean =>
+      labelOf(pod) === name && (isOwnedBy(pod, uid) || !hasController(pod.metadata));
     const others = near.filter((pod) => !isOwn(pod)).map(({ metadata }) => metadata.name);
     return {
       cluster,
@@ -204,6 +204,7 @@ export class Caches {
     });
     const others = [
       this.#configMaps.get({ namespace, name: `${name}-proxy` }),
+      this.#configMaps.get({ namespace, name: voteRecordName(name) }),
       this.#budgets.get({ namespace, name }),
       ...shards,
     ];
@@ -313,11 +314,6 @@ function isNamedAfter(name: string, cluster: string): boolean {
 /** The name of the cluster in an object's label; empty if the object belongs to no cluster. */
 function labelOf({ metadata }: KubeObject): string {
   return metadata.labels?.[LABELS.cluster.key] ?? '';
-}
-
-/** Names of the clusters that have keys in a Secret. */
-function clustersWithKeys(data: Secret['data'] = {}): string[] {
-  return Object.keys(data).map((entry) => entry.slice(0, Math.max(0, entry.lastIndexOf('.'))));
 }
 
 function clusterOf({ spec }: DialogShard): string {

@@ -4,6 +4,7 @@ import { WorkQueue } from '../kube/work-queue.ts';
 import { planWithoutCluster } from '../reconcile/shards/ignored-shards.ts';
 import { ManagedCluster, StepsFailed, type Leadership } from './managed-cluster.ts';
 import { observeShard, type ClusterObjects } from './observe.ts';
+import { hasLeftOrphans } from './steps/adoption.ts';
 import { keyIdsIn } from './steps/key-secret.ts';
 import { LeadershipLost, perform } from './steps/perform.ts';
 import { MeshPorts } from './vote/mesh-ports.ts';
@@ -23,6 +24,8 @@ export class Leader {
   readonly #parts: Leadership;
   readonly #queue: WorkQueue;
   readonly #managed = new Map<string, ManagedCluster>();
+  /** The clusters that were deleted during this leadership, until their keys have been dealt with. */
+  readonly #deleted = new Set<string>();
   readonly #ports: MeshPorts;
 
   constructor(parts: Leadership) {
@@ -117,6 +120,7 @@ export class Leader {
     const former = this.#managed.get(key)?.uid;
     if (former !== undefined && former !== uid) {
       await this.#release(key);
+      this.#deleted.add(key);
       // The objects may have changed in the meantime.
       return MIN_PAUSE_MS;
     }
@@ -124,6 +128,7 @@ export class Leader {
       await this.#cleanUp(key);
       return undefined;
     }
+    this.#deleted.delete(key);
     const cluster = this.#managed.get(key) ?? this.#manage(key, objects);
     const observe = metrics.planSeconds.startTimer();
     const againAtMs = await cluster.reconcile(objects);
@@ -131,12 +136,16 @@ export class Leader {
     return againAtMs === Infinity ? undefined : Math.max(againAtMs - wallMs(), MIN_PAUSE_MS);
   }
 
-  /** Removes the keys of a missing cluster, and writes into the status of its DialogShards that it does not exist. */
+  /**
+   * Writes into the status of the DialogShards of a missing cluster that it does not exist. Its keys are removed only if this leader has
+   * seen it deleted with its objects: a restore may create the Secret long before the SipCluster.
+   */
   async #cleanUp(key: string): Promise<void> {
-    const { caches, wallMs } = this.#parts;
+    const { api, caches, wallMs } = this.#parts;
     const [namespace = '', cluster = ''] = key.split('/');
     const shards = caches.shardsOf(key).map(observeShard);
-    const keys = keyIdsIn(caches.keySecretOf(key), cluster);
+    const isOver = this.#deleted.has(key) && !(await hasLeftOrphans(api, namespace, cluster));
+    const keys = isOver ? keyIdsIn(caches.keySecretOf(key), cluster) : {};
     const { steps } = planWithoutCluster(cluster, { shards, keys }, wallMs());
     const [failed] = await perform(steps, {
       ...this.#parts,
@@ -146,6 +155,7 @@ export class Leader {
       links: { setState: () => undefined },
     });
     if (failed !== undefined) throw failed.error;
+    this.#deleted.delete(key);
   }
 
   async #release(key: string): Promise<void> {

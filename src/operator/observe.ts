@@ -139,6 +139,7 @@ function observeCluster(objects: ClusterObjects): ObservedCluster {
     status: cluster.status,
     configMap: configMap && { data: configMap.data ?? {} },
     keys: keyIdsIn(keySecret, cluster.metadata.name),
+    ...(keySecret && { keySecret: keySecret.metadata }),
     ...(objects.siteSecret && { siteKeyProblems: siteKeyProblems(objects.siteSecret) }),
     objects: [...(objects.objects ?? [])],
     disruptionBudget: disruptionBudget && {

@@ -8,6 +8,16 @@ export function ownerReference({ name, uid = '' }: ObjectMeta): OwnerReference {
   return { apiVersion: API_VERSION, kind: 'SipCluster', name, uid };
 }
 
+/** The cluster as the controller of an object. */
+export function controllerReference(cluster: ObjectMeta): OwnerReference {
+  return { ...ownerReference(cluster), controller: true, blockOwnerDeletion: true };
+}
+
+/** Whether one of the owners of an object is its controller. */
+export function hasController({ ownerReferences = [] }: ObjectMeta): boolean {
+  return ownerReferences.some(({ controller }) => controller === true);
+}
+
 /**
  * Metadata of an object that Kubernetes deletes with the cluster. The user's `labels` take precedence over the recommended ones, on
  * which the user's own selectors may depend.
@@ -21,11 +31,11 @@ export function ownedMetadata(
     name,
     ...(cluster.namespace === undefined ? {} : { namespace: cluster.namespace }),
     labels: { ...proxyLabels(cluster.name), ...labels, [LABELS.cluster.key]: cluster.name },
-    ownerReferences: [{ ...ownerReference(cluster), controller: true, blockOwnerDeletion: true }],
+    ownerReferences: [controllerReference(cluster)],
   };
 }
 
 /** Whether an object belongs to the SipCluster with this uid. */
-export function isOwnedBy({ metadata }: KubeObject, uid: string): boolean {
+export function isOwnedBy({ metadata }: Pick<KubeObject, 'metadata'>, uid: string): boolean {
   return metadata.ownerReferences?.some((owner) => owner.uid === uid) === true;
 }

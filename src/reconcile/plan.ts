@@ -1,4 +1,5 @@
 import { ANNOTATIONS } from '../schema/resources/annotations.ts';
+import { adoptionSteps, asAdopted } from './adoption.ts';
 import { budgetSteps } from './pods/evictions.ts';
 import type { ConditionView } from './status/cluster-conditions.ts';
 import { clusterEvents, rosterEvents } from './status/cluster-events.ts';
@@ -33,15 +34,20 @@ import { clusterSubject, eventStep, type Plan, type Step } from './step.ts';
 import { specInForce, viewWorld, type World } from './views/world.ts';
 
 /**
- * Plans the next steps for one cluster, in this order: the spec in force, the pods to drain, the roster, the owner of each shard, the
+ * Plans the next steps for one cluster, in this order: adoptions, the spec in force, the pods to drain, the roster, the owner of each shard, the
  * moves, the objects, pods and states to send, and the statuses with their Events.
  *
  * Equal inputs give equal plans, and a plan for the result of a plan has no steps.
  */
 export function plan(observed: Observed, nowMs: number): Plan {
-  const { metadata } = observed.cluster;
-  if (metadata.deletionTimestamp !== undefined)
+  if (observed.cluster.metadata.deletionTimestamp !== undefined)
     return statusOnly(observed, deletingStatus(observed, nowMs), nowMs);
+  const { steps, againAtMs } = planForSpec(asAdopted(observed), nowMs);
+  return { steps: [...adoptionSteps(observed), ...steps], againAtMs };
+}
+
+function planForSpec(observed: Observed, nowMs: number): Plan {
+  const { metadata } = observed.cluster;
   const wanted = specInForce(observed.cluster);
   if (wanted === undefined) return statusOnly(observed, rejectedClusterStatus(observed, nowMs), nowMs);
   const clock = new PlanClock(nowMs);

@@ -1,6 +1,6 @@
 import type { DialogShardStatus } from '../schema/resources/dialog-shard.ts';
 import { eventTypeOf, type EventReason } from '../schema/status/event-reasons.ts';
-import type { KubeObject } from '../schema/resources/object-type.ts';
+import type { KubeObject, OwnerReference } from '../schema/resources/object-type.ts';
 import type { SipClusterStatus } from '../schema/resources/sip-cluster.ts';
 import type { StateForPod } from './digest.ts';
 import type { KeyRingName, Observed } from './views/observed.ts';
@@ -43,6 +43,8 @@ export type Step = { reason: string } &
      */
     | { type: 'writeKeys'; ring: KeyRingName; from: readonly string[]; to: readonly string[] }
     | { type: 'createShard'; object: KubeObject }
+    /** Adds an owner to an object that has no controller. */
+    | { type: 'adoptObject'; kind: string; name: string; uid: string; owner: OwnerReference }
     /** Deletes an object that the operator created. */
     | { type: 'deleteObject'; kind: string; name: string; uid: string }
     /**

@@ -144,6 +144,15 @@ describe('the API server with the policy of the chart', () => {
     expect(await patch('other', unready)).toContain(refusal);
     expect(await patch('own', { metadata: { labels: { app: 'web' } } })).toContain(refusal);
     expect(await patch('own', { status: { podIP: '192.0.2.1' } })).toContain(refusal);
+    const patchPod = async (name: string, change: object): Promise<string> =>
+      (await api.kubectl(['patch', 'pod', name, '-n', NAMESPACE, '--as', user, '-p', JSON.stringify(change)]))
+        .stderr;
+    const owner = { apiVersion: 'sip.rehome.dev/v1alpha1', kind: 'SipCluster', name: 'edge', uid: '1' };
+    expect(await patchPod('own', { metadata: { ownerReferences: [owner] } })).toBe('');
+    expect(await patchPod('other', { metadata: { ownerReferences: [owner] } })).toContain(refusal);
+    expect(await patchPod('own', { spec: { containers: [{ name: 'own', image: 'b' }] } })).toContain(
+      'neither the spec',
+    );
   });
 
   test('accepts everything that the policy allows', async () => {

@@ -85,6 +85,8 @@ export class Controllers {
   async #collect(): Promise<void> {
     const found: { kind: ResourceKind; object: KubeObject }[] = [];
     for (const kind of COLLECTED) for (const object of await this.#list(kind)) found.push({ kind, object });
+    for (const { kind, object } of found)
+      if (object.metadata.finalizers?.includes('orphan') === true) return this.#orphan(kind, object, found);
     const living = new Set(found.map(({ object }) => object.metadata.uid));
     for (const { kind, object } of found) {
       const { ownerReferences = [], deletionTimestamp, name, uid = '' } = object.metadata;
@@ -92,6 +94,22 @@ export class Controllers {
       if (!isOrphan || deletionTimestamp !== undefined) continue;
       await this.#api.delete(kind, { namespace: this.#namespace, name }, { uid });
     }
+  }
+
+  /** Ends a deletion with `--cascade=orphan`: the dependents lose their reference, and then the owner its finalizer. */
+  async #orphan(
+    ownerKind: ResourceKind,
+    owner: KubeObject,
+    found: readonly { kind: ResourceKind; object: KubeObject }[],
+  ): Promise<void> {
+    for (const { kind, object } of found) {
+      const { name, ownerReferences = [] } = object.metadata;
+      const index = ownerReferences.findIndex(({ uid }) => uid === owner.metadata.uid);
+      const removal = { op: 'remove', path: `/metadata/ownerReferences/${index}` } as const;
+      if (index >= 0) await this.#api.patch(kind, { namespace: this.#namespace, name }, [removal]);
+    }
+    const ref = { namespace: this.#namespace, name: owner.metadata.name };
+    await this.#api.patch(ownerKind, ref, [{ op: 'remove', path: '/metadata/finalizers' }]);
   }
 
   async #countBudgets(): Promise<void> {

@@ -12,6 +12,8 @@ const NEEDED_ELSEWHERE: Readonly<Record<string, string>> = {
   'patch secrets rehome-operator': 'keys of the operator that are older than 30 days',
   'update sipclusters/finalizers.sip.rehome.dev': 'OwnerReferencesPermissionEnforcement asks for it',
   'delete secrets rehome-keys': 'OwnerReferencesPermissionEnforcement asks for it',
+  'delete configmaps': 'OwnerReferencesPermissionEnforcement asks for it',
+  'delete poddisruptionbudgets.policy': 'OwnerReferencesPermissionEnforcement asks for it',
   'delete networkpolicies.networking.k8s.io': 'networkPolicy.enabled turned off',
   'delete dialogshards.sip.rehome.dev': 'fewer DialogShards than there were',
   'get dialogshards.sip.rehome.dev': 'a move that a person asked for is taken off when it is done',

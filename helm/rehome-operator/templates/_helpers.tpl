@@ -113,10 +113,17 @@ app.kubernetes.io/component: operator
   resources: [secrets]
   resourceNames: [rehome-keys]
   verbs: [delete]
+- apiGroups: [""]
+  resources: [configmaps]
+  verbs: [delete]
+- apiGroups: [policy]
+  resources: [poddisruptionbudgets]
+  verbs: [delete]
 {{- end }}
+# With `patch`, the operator adopts pods that have lost their owner.
 - apiGroups: [""]
   resources: [pods]
-  verbs: [get, list, watch, create, delete]
+  verbs: [get, list, watch, create, patch, delete]
 # The operator takes a dead pod out of its Services by its condition Ready.
 - apiGroups: [""]
   resources: [pods/status]

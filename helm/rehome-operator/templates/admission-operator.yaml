@@ -20,7 +20,7 @@ spec:
       - apiGroups: [""]
         apiVersions: [v1]
         operations: [UPDATE]
-        resources: [pods/status]
+        resources: [pods, pods/status]
   matchConditions:
     - name: by-the-operator
       expression: request.userInfo.username == '{{ $user }}'
@@ -40,7 +40,11 @@ spec:
         (has(oldObject.metadata.labels) && 'sip.rehome.dev/cluster' in oldObject.metadata.labels &&
         has(object.metadata.labels) && object.metadata.labels == oldObject.metadata.labels &&
         object.status.?podIPs == oldObject.status.?podIPs)
-      message: the operator writes the status only of pods of SipClusters, and changes neither their labels nor their addresses
+      message: the operator writes the status and the owner only of pods of SipClusters, and changes neither their labels nor their addresses
+    - expression: >-
+        request.operation != 'UPDATE' ||
+        (object.spec == oldObject.spec && object.metadata.?annotations == oldObject.metadata.?annotations)
+      message: the operator changes neither the spec nor the annotations of a pod
     - expression: variables.pods.all(each, has(each.automountServiceAccountToken) && !each.automountServiceAccountToken)
       message: the operator creates only pods without a token
     - expression: >-

@@ -47,6 +47,8 @@ function actOf(step: Step): [string, string] {
       return ['create', `DialogShard ${step.object.metadata.name}`];
     case 'writeKeys':
       return ['write', `keys of the ${step.ring}`];
+    case 'adoptObject':
+      return ['adopt', `${step.kind} ${step.name}`];
     case 'deleteObject':
       return ['delete', `${step.kind} ${step.name}`];
     case 'sendState':

@@ -7,6 +7,7 @@ import {
   NETWORK_POLICIES,
   POD_DISRUPTION_BUDGETS,
   PODS,
+  SECRETS,
   SERVICES,
   SIP_CLUSTERS,
 } from '../../kube/kinds.ts';
@@ -104,6 +105,7 @@ const KINDS: readonly ResourceKind[] = [
   DIALOG_SHARDS,
   PODS,
   CONFIG_MAPS,
+  SECRETS,
   SERVICES,
   NETWORK_POLICIES,
   POD_DISRUPTION_BUDGETS,

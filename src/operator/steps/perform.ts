@@ -1,5 +1,6 @@
 import { DIALOG_SHARDS, SIP_CLUSTERS } from '../../kube/kinds.ts';
 import type { Step, StepOf } from '../../reconcile/step.ts';
+import { adoptObject } from './adoption.ts';
 import { writeKeys } from './key-secret.ts';
 import {
   applyObject,
@@ -16,6 +17,7 @@ import { applyStatus } from './status.ts';
 import type { StepContext } from './step-context.ts';
 
 const ACTS: { [Type in Step['type']]: (context: StepContext, step: StepOf<Type>) => Promise<void> | void } = {
+  adoptObject,
   createPod,
   createShard: (context, { object }) => createObject(context, object),
   applyObject: (context, { object }) => applyObject(context, object),

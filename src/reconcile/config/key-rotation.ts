@@ -38,12 +38,12 @@ export function removedKeySteps(cluster: string, keys: ObservedCluster['keys'] =
   return KEY_RINGS.flatMap((ring): Step[] => {
     const from = keys[ring] ?? [];
     const reason = `removing the keys of the ${ring}: SipCluster ${cluster} was deleted`;
-    return areOwn(from) ? [{ type: 'writeKeys', ring, from, to: [], reason }] : [];
+    return areOwnKeys(from) ? [{ type: 'writeKeys', ring, from, to: [], reason }] : [];
   });
 }
 
 /** Whether the operator created all of these keys. The operator never changes keys that a user created. */
-function areOwn(ids: Ids): boolean {
+export function areOwnKeys(ids: Ids): boolean {
   return ids.length > 0 && ids.every((id) => createdAtMs(id) !== undefined);
 }
 
@@ -52,7 +52,7 @@ function firstKey({ nowMs }: World, ring: KeyRingName): Change {
 }
 
 function rotation(world: World, ring: KeyRingName, ids: Ids): Change | undefined {
-  if (!areOwn(ids)) return undefined;
+  if (!areOwnKeys(ids)) return undefined;
   const [first] = ids;
   const newest = newestOf(ids);
   if (newest !== first) {
@@ -77,7 +77,7 @@ function rotation(world: World, ring: KeyRingName, ids: Ids): Change | undefined
 
 function dueAtMs({ spec }: World, ids: Ids): number {
   const { rotateEveryMs } = spec.keys;
-  if (rotateEveryMs === 0 || !areOwn(ids)) return Infinity;
+  if (rotateEveryMs === 0 || !areOwnKeys(ids)) return Infinity;
   return (createdAtMs(newestOf(ids)) ?? 0) + rotateEveryMs;
 }
 

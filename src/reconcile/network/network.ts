@@ -3,6 +3,7 @@ import { ANNOTATIONS, LABELS } from '../../schema/resources/annotations.ts';
 import type { KubeObject, ObjectMeta, Resource } from '../../schema/resources/object-type.ts';
 import type { SipClusterSpec } from '../../schema/resources/sip-cluster.ts';
 import { isPlainObject } from '../../common/plain-object.ts';
+import { without } from '../../common/without.ts';
 import { digest } from '../digest.ts';
 import { formerPolicyPorts } from './former-ports.ts';
 import { ownedMetadata } from '../owner.ts';
@@ -77,7 +78,9 @@ function stepsFor({ observed }: World, desired: Service | NetworkPolicy, isEnabl
   if (!isEnabled)
     return live === undefined ? [] : [removal(live, `deleting ${what}: it is disabled in the spec`)];
   const object = withDigest(desired);
-  if (live !== undefined && isApplied(object, live)) return [];
+  // An adopted object may have further owners.
+  const compared = { ...object, metadata: without(object.metadata, 'ownerReferences') };
+  if (live !== undefined && isApplied(compared, live)) return [];
   const reason = `${live === undefined ? 'creating' : 'updating'} ${what}`;
   return [{ type: 'applyObject', object, reason }];
 }

@@ -7,7 +7,7 @@ import type { RosterMember, RosterStatus } from '../../schema/resources/sip-clus
 import { MAX_RESETS, resetsOf } from '../../common/epoch.ts';
 import { countsAsReplica, type MoveReason } from '../pods/departures.ts';
 import { compareText, sortedBy } from '../../common/order.ts';
-import type { PodView } from '../views/pod-view.ts';
+import { timeOf, type PodView } from '../views/pod-view.ts';
 import {
   adoptedSinceMs,
   adopters,
@@ -137,7 +137,9 @@ function firstRoster(world: World, former: RosterStatus | undefined, reason: str
   };
   if (voters.length === 0) return idle;
   const allAreThere = voters.length >= world.spec.replicas && voters.length === waiting.length;
-  const dueAtMs = Math.max(...waiting.map((pod) => pod.createdAtMs)) + JOIN_TIMEOUT_MS;
+  // Adopted pods are older than their cluster.
+  const createdAtMs = timeOf(world.observed.cluster.metadata.creationTimestamp);
+  const dueAtMs = Math.max(createdAtMs, ...waiting.map((pod) => pod.createdAtMs)) + JOIN_TIMEOUT_MS;
   if (!allAreThere && !world.clock.hasReached(dueAtMs)) return idle;
   const members = voters.map(memberOf);
   const number = highestNumber(world, former) + 1;

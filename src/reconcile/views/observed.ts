@@ -61,6 +61,8 @@ export interface ObservedCluster {
   configMap: { data: Record<string, string> } | undefined;
   /** Ids of the keys of each ring, the one in use first; empty if they are invalid, and absent if there are none. */
   keys?: Partial<Record<KeyRingName, readonly string[]>>;
+  /** Metadata of the Secret with these keys, if it exists. */
+  keySecret?: ObjectMeta;
   /** What is wrong with the Secret of `sites.keysSecretName`; absent without sites, or if its state is unknown. */
   siteKeyProblems?: readonly string[];
   /**

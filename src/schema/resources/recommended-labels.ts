@@ -1,7 +1,8 @@
-// The labels that Kubernetes recommends for all objects. They only inform: stored objects may lack them, so no selector of the
+// The labels that Kubernetes recommends for all objects. Stored objects may lack them, so no selector of the
 // operator may use them.
 
-const COMMON = { 'app.kubernetes.io/part-of': 'rehome', 'app.kubernetes.io/managed-by': 'rehome-operator' };
+const MANAGED_BY = 'app.kubernetes.io/managed-by';
+const COMMON = { 'app.kubernetes.io/part-of': 'rehome', [MANAGED_BY]: 'rehome-operator' };
 
 /** Labels of the objects that the operator creates for itself. */
 export const OPERATOR_LABELS: Readonly<Record<string, string>> = {
@@ -18,4 +19,9 @@ export function proxyLabels(cluster?: string): Record<string, string> {
     'app.kubernetes.io/component': 'proxy',
     ...COMMON,
   };
+}
+
+/** Whether these labels name the operator as the manager of their object. */
+export function isManagedByOperator(labels: Readonly<Record<string, string>>): boolean {
+  return labels[MANAGED_BY] === COMMON[MANAGED_BY];
 }

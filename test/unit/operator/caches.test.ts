@@ -150,7 +150,7 @@ describe('the caches of the operator', () => {
     await until(() => caches.missing.length === 0, LIMIT_MS, 'all is read');
     expect(listed).toEqual(['rehome-keys']);
     expect(caches.objectsOf(KEY)?.keySecret?.metadata.name).toBe('rehome-keys');
-    expect(caches.keys()).toEqual([KEY, `${NAMESPACE}/gone`]);
+    expect(caches.keys()).toEqual([KEY]);
     changed.length = 0;
     await api.delete(SECRETS, { namespace: NAMESPACE, name: 'rehome-keys' });
     await until(() => changed.includes(KEY), LIMIT_MS, 'the cluster is planned again');
