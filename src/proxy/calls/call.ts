@@ -80,6 +80,8 @@ export class Call implements MediaCall {
   /** `CallWriter` changes it, and replaces it by that of another pod. */
   readonly record: DialogRecord;
   readonly [EDIT]: EditableRecord;
+  /** When the call came to this pod, by the wall clock. */
+  readonly addedMs: number;
   readonly outbox: Outbox;
   readonly slot: OperationSlot = new OperationSlot();
   readonly replication: ReplicationState = { acknowledged: undefined, sent: undefined };
@@ -137,6 +139,7 @@ export class Call implements MediaCall {
   #copyBytes = 0;
 
   constructor(record: EditableRecord, phase: CallPhase, events: CallEvents, runtime: Runtime) {
+    this.addedMs = runtime.wallMs();
     this.outbox = new Outbox(runtime);
     this.record = record;
     this[EDIT] = record;

@@ -3,7 +3,7 @@ import type { EditableRecord } from '../../dialog/record/record.ts';
 import type { TimingWheel } from '../../runtime/timing-wheel.ts';
 import { flat, parseMessage, SipMessage, type HeaderLine } from '../../sip/index.ts';
 import type { Flow } from '../transport/flow.ts';
-import type { DialogChecks } from './liveness/dialog-checks.ts';
+import type { Liveness } from './liveness/liveness.ts';
 import type { OwnRequest, OwnRequests, OwnRequestUser } from './own-requests.ts';
 
 /**
@@ -13,7 +13,7 @@ import type { OwnRequest, OwnRequests, OwnRequestUser } from './own-requests.ts'
 const RINGING_MS = 800;
 
 export interface MistakenInviteParts {
-  readonly dialogChecks: DialogChecks;
+  readonly liveness: Liveness;
   readonly requests: OwnRequests;
   readonly wheel: TimingWheel;
 }
@@ -54,7 +54,7 @@ export class MistakenInvite implements OwnRequestUser {
   }
 
   response(message: SipMessage, flow: Flow, credentials: readonly HeaderLine[] | undefined): void {
-    const { dialogChecks, requests } = this.#parts;
+    const { liveness, requests } = this.#parts;
     const { record, user } = this.#sent;
     const { cseq, status } = message;
     if (status >= 200) this.#hasFinal = true;
@@ -63,7 +63,7 @@ export class MistakenInvite implements OwnRequestUser {
       if (!this.#isMistaken) user.response(message, flow, credentials);
       return;
     }
-    const method = dialogChecks.methods.ofEndpoint(record.legs[1]);
+    const method = liveness.methods.ofEndpoint(record.legs[1]);
     const judge = (): void => {
       if (method.name !== undefined && !this.#isMistaken) {
         user.response(message, flow, credentials);

@@ -12,7 +12,7 @@ import { storeAnswerSources } from './delivery/answer-sources.ts';
 import { CallCloser } from './ending/call-closer.ts';
 import { CallTable, type Calls } from './call-table.ts';
 import { CopyWaits } from './copy-waits.ts';
-import { DialogChecks } from './liveness/dialog-checks.ts';
+import { Liveness } from './liveness/liveness.ts';
 import { FormerCalls } from './former-calls.ts';
 import { InheritedCallee } from './ringing/inherited-callee.ts';
 import { LateByes } from './ending/late-byes.ts';
@@ -38,7 +38,7 @@ export interface CallsServices {
   readonly claims: RequestClaims;
   readonly closer: CallCloser;
   readonly copies: CopyWaits;
-  readonly dialogChecks: DialogChecks;
+  readonly liveness: Liveness;
   readonly formerCalls: FormerCalls;
   readonly gaps: ServiceGaps;
   readonly lateByes: LateByes;
@@ -90,12 +90,12 @@ export function buildCalls(given: Given): CallsServices {
   const owedAnswers = new OwedAnswers({ ...given, requests });
   const operations = new Operations({ ...parts, writer });
   const lostCalls = new LostCalls({ ...parts, closer, owedAnswers });
-  const dialogChecks = new DialogChecks({ ...parts, closer, lostCalls, owedAnswers, requests, writer });
-  const calleeParts = { ...parts, dialogChecks, requests };
+  const liveness = new Liveness({ ...parts, closer, lostCalls, owedAnswers, requests, writer });
+  const calleeParts = { ...parts, liveness, requests };
   const services: Given & CallsServices = {
     ...parts,
     closer,
-    dialogChecks,
+    liveness,
     lostCalls,
     newInheritedCallee: (record, cancel) => new InheritedCallee(calleeParts, record, cancel),
     newPickUpCheck: (record, cancel, mayAct) =>

@@ -31,7 +31,7 @@ export interface RehomeOutcome {
   /** The call has come back to a pod that one of its endpoints had never left, which says nothing about the peer. */
   isReturn: boolean;
   result: FollowResult;
-  /** Why a failure does not count against the peer: its counter-check is under way, or has not shown that the call was alive. */
+  /** Why a failure does not count against the peer: its check is under way, or has not shown that the call was alive. */
   doubt?: 'checking' | 'unproven';
   /** The last final response of the endpoint; 0 if there was none. */
   status: number;

@@ -3685,7 +3685,7 @@ spec:
                       nullable: true
                       type: boolean
                     checkCalls:
-                      description: "Whether the endpoints of a re-homed call are asked every 40 to 60 s if they still know it, in case their BYE has gone to the old pod. Also turns on the checks behind a load balancer after a lost node, and the counter-checks of failed moves. Default: true."
+                      description: "Whether the endpoints of a re-homed call are asked every 40 to 60 s if they still know it, in case their BYE has gone to the old pod. Also turns on the checks behind a load balancer after a lost node, and the checks of failed moves. Default: true."
                       nullable: true
                       type: boolean
                     checkTargets:

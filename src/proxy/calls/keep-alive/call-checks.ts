@@ -2,36 +2,21 @@ import { hasStableContact } from '../../../dialog/addresses/hop.ts';
 import { noteUnattended } from '../../../dialog/record/last-alive.ts';
 import { otherLeg, type LegIndex } from '../../../dialog/record/record.ts';
 import type { ProxyConfig } from '../../../schema/config/proxy-config.ts';
-import type { Runtime } from '../../base/runtime.ts';
 import { BOTH_LEGS, type Call } from '../call.ts';
 import type { CallWriter } from '../call-writer.ts';
-import type { DialogChecks } from '../liveness/dialog-checks.ts';
-import type { ClusterAddresses } from '../../cluster/cluster-addresses.ts';
-import { rehomedOf, type RehomedCall } from '../rehoming/rehomed-call.ts';
-import type { NextHops } from '../../routing/next-hop/next-hop.ts';
-import { KEEP_ALIVE } from './keep-alive.ts';
+import type { Liveness } from '../liveness/liveness.ts';
+import { rehomedOf } from '../rehoming/rehomed-call.ts';
 
-/** The time between two checks of a re-homed leg, in ms. The spread keeps calls apart that began or moved together. */
-const INTERVAL_MS = 40_000;
-const SPREAD_MS = 20_000;
-/** Any leg is checked once it has not been asked, and has given no sign of life, for this long, in ms. */
+/** The time between two checks of a re-homed leg, in ms. */
+const REHOMED_MS = 40_000;
+/** Any leg is checked once it has not been asked, and has given no proof of life, for this long, in ms. */
 const LONG_MS = 300_000;
-
-/** The checks of one leg. */
-interface Check {
-  readonly leg: LegIndex;
-  /** When to decide whether the leg needs a check, by the wall clock; Infinity while a check is open. */
-  dueMs: number;
-  /** When the last check was over, by the wall clock. */
-  checkedMs: number;
-}
+/** Each call adds up to this much to both times, which keeps calls apart that began or moved together. */
+const SPREAD_MS = 20_000;
 
 export interface CallChecksParts {
-  readonly addresses: ClusterAddresses;
   readonly config: ProxyConfig;
-  readonly dialogChecks: DialogChecks;
-  readonly nextHops: NextHops;
-  readonly runtime: Runtime;
+  readonly liveness: Liveness;
   readonly writer: CallWriter;
 }
 
@@ -41,67 +26,45 @@ export interface CallChecksParts {
  */
 export class CallChecks {
   readonly #parts: CallChecksParts;
-  /** The checks of each call, which begin anew with each re-home. */
-  readonly #checks = new WeakMap<Call | RehomedCall, readonly Check[]>();
 
   constructor(parts: CallChecksParts) {
     this.#parts = parts;
   }
 
-  /** Sends the checks of a call that are due. It is called for every call in every round. */
-  visit(call: Call, wallMs: number): void {
-    if (!call.rehomed && !this.#isLong(call.record.answeredMs, wallMs)) return;
-    const rehomed = rehomedOf(call);
-    const checks = this.#checks.get(rehomed ?? call);
-    if (checks) {
-      for (const check of checks) if (check.dueMs <= wallMs) this.#begin(call, check, wallMs);
-      return;
+  /** Sends the checks of a call that are due. */
+  perform(call: Call, nowMs: number): void {
+    const { liveness } = this.#parts;
+    for (const leg of BOTH_LEGS) {
+      if (this.#legDueMs(call, leg) > nowMs || !liveness.mayAsk(call, leg)) continue;
+      const mayStray = this.#straysSinceMs(call, leg) < Infinity;
+      liveness.ask(call, leg, mayStray ? 'strayBye' : 'longCall', {
+        // A check must not overtake a lost request, such as a digit, or the endpoint would refuse that request's
+        // retransmission.
+        isWanted: () => call.transactions.bytes === 0 && call.isFreeFor('change'),
+        done: (answer) => {
+          if (answer === 'gone') this.#missedBye(call, leg, mayStray);
+        },
+      });
     }
-    const dueMs = this.#nextMs(call, rehomed ? INTERVAL_MS : 0);
-    this.#checks.set(
-      rehomed ?? call,
-      BOTH_LEGS.map((leg) => ({ leg, dueMs, checkedMs: 0 })),
-    );
   }
 
-  /** Whether the checks of long calls are on, and one is due after this time. `calls.keepAlive` takes their place. */
-  #isLong(sinceMs: number, wallMs: number): boolean {
-    if (sinceMs === 0 || wallMs - sinceMs < LONG_MS) return false;
-    const { checkLongCalls, keepAlive } = this.#parts.config.calls;
-    return checkLongCalls !== false && !keepAlive;
+  #legDueMs(call: Call, index: LegIndex): number {
+    const { config, liveness } = this.#parts;
+    const { answeredMs, id, legs } = call.record;
+    const leg = legs[index];
+    const spreadMs = parseInt(id.slice(-6), 16) % SPREAD_MS;
+    const straysSinceMs = this.#straysSinceMs(call, index);
+    // Other proofs do not put this check off, since the endpoint may accept an OPTIONS in any dialog.
+    if (straysSinceMs < Infinity)
+      return Math.max(straysSinceMs, liveness.lastCheck(leg, 'strayBye').atMs) + REHOMED_MS + spreadMs;
+    if (answeredMs === 0 || config.calls.checkLongCalls === false || config.calls.keepAlive) return Infinity;
+    const sinceMs = Math.max(answeredMs, leg.aliveMs, liveness.lastCheck(leg, 'longCall').atMs);
+    return Math.max(sinceMs + LONG_MS, call.addedMs) + spreadMs;
   }
 
-  #begin(call: Call, check: Check, wallMs: number): void {
-    const { config, dialogChecks, runtime } = this.#parts;
-    const { leg } = check;
-    const { answeredMs, legs } = call.record;
-    const mayStray = config.rehoming.checkCalls !== false && rehomedOf(call)?.mayStray(leg) === true;
-    const isLong = this.#isLong(Math.max(answeredMs, legs[leg].aliveMs, check.checkedMs), wallMs);
-    if (!(mayStray || isLong) || !this.#mayCheck(call, leg)) {
-      check.dueMs = this.#nextMs(call);
-      return;
-    }
-    check.dueMs = Infinity;
-    dialogChecks.ask(call, leg, {
-      ...(!mayStray && { ending: KEEP_ALIVE, isRoutine: true }),
-      // A check must not overtake a lost request, such as a digit, or the endpoint would refuse that request's
-      // retransmission.
-      isWanted: () => call.transactions.bytes === 0 && call.isFreeFor('change'),
-      done: (answer) => {
-        check.dueMs = answer ? this.#nextMs(call) : 0;
-        if (answer) check.checkedMs = runtime.wallMs();
-        if (answer === 'gone') this.#missedBye(call, leg, mayStray);
-      },
-    });
-  }
-
-  #mayCheck(call: Call, index: LegIndex): boolean {
-    const { addresses, dialogChecks, nextHops } = this.#parts;
-    const leg = call.record.legs[index];
-    if (!dialogChecks.mayAsk(call, index)) return false;
-    // An endpoint without Allow may ignore the check. The timeout would then close its connection, which it may need.
-    if (leg.allow === '' && nextHops.isAwaited(leg)) return false;
-    return !addresses.isOtherCall(leg.remoteTarget, call.record.id);
+  #straysSinceMs(call: Call, leg: LegIndex): number {
+    if (this.#parts.config.rehoming.checkCalls === false) return Infinity;
+    return rehomedOf(call)?.straysSinceMs(leg) ?? Infinity;
   }
 
   /**
@@ -114,9 +77,5 @@ export class CallChecks {
       const other = legs[otherLeg(leg)];
       if (!mayStray || hasStableContact(other)) noteUnattended(other, legs[leg].aliveMs);
     });
-  }
-
-  #nextMs({ record }: Call, intervalMs = INTERVAL_MS): number {
-    return this.#parts.runtime.wallMs() + intervalMs + (parseInt(record.id.slice(-6), 16) % SPREAD_MS);
   }
 }

@@ -12,7 +12,7 @@ import type { CallCloser, Ending } from '../ending/call-closer.ts';
 import { type Call, BOTH_LEGS } from '../call.ts';
 import type { Calls } from '../call-table.ts';
 import type { CallWriter } from '../call-writer.ts';
-import type { DialogChecks } from '../liveness/dialog-checks.ts';
+import type { Liveness } from '../liveness/liveness.ts';
 import type { LostCalls } from '../ending/lost-calls.ts';
 import type { OwnRequests } from '../own-requests.ts';
 import { peersOf, type Pacer } from '../pacer.ts';
@@ -52,7 +52,7 @@ export interface CallTimerParts {
   readonly calls: Calls;
   readonly closer: CallCloser;
   readonly config: ProxyConfig;
-  readonly dialogChecks: DialogChecks;
+  readonly liveness: Liveness;
   readonly gateways: GatewayPods;
   readonly lostCalls: LostCalls;
   readonly lostConnections: LostConnections;
@@ -102,7 +102,7 @@ export class CallTimers {
       begin: this.#newRound.bind(this),
       visit: (call, nowMs) => {
         this.#check(call, nowMs);
-        parts.callChecks.visit(call, nowMs);
+        parts.callChecks.perform(call, nowMs);
       },
     });
     const lost = (call: Call, ending: Ending): void => {

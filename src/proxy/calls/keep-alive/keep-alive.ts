@@ -1,14 +1,14 @@
 import { giveUpAcks } from '../../../dialog/record/open-request.ts';
 import type { LegIndex } from '../../../dialog/record/record.ts';
 import type { ProxyConfig } from '../../../schema/config/proxy-config.ts';
-import { formatReason } from '../../../sip/index.ts';
 import type { Runtime } from '../../base/runtime.ts';
 import { type Call, type KeepAliveState, BOTH_LEGS } from '../call.ts';
 import type { Ending } from '../ending/call-closer.ts';
 import type { Calls } from '../call-table.ts';
 import type { CallWriter } from '../call-writer.ts';
 import type { Answer } from '../liveness/cross-check.ts';
-import type { DialogChecks } from '../liveness/dialog-checks.ts';
+import type { Liveness } from '../liveness/liveness.ts';
+import { KEEP_ALIVE } from '../liveness/purposes.ts';
 import type { LostCalls } from '../ending/lost-calls.ts';
 import type { Pacer } from '../pacer.ts';
 import type { MeshView } from '../../cluster/mesh-view.ts';
@@ -21,18 +21,12 @@ const ACK_LIMIT_MS = 32_000;
 /** How often to check whether the other pods have tried to reach a call's silent endpoint, in ms. */
 const OPINION_POLL_MS = 1_000;
 
-/** The end of a call whose endpoint is silent, or no longer knows it. */
-export const KEEP_ALIVE: Ending = {
-  cause: 'keep_alive',
-  reason: formatReason({ protocol: 'SIP', cause: 408, text: 'Endpoint gone' }),
-};
-
 type Settings = NonNullable<ProxyConfig['calls']['keepAlive']>;
 
 export interface KeepAliveParts {
   readonly calls: Calls;
   readonly config: ProxyConfig;
-  readonly dialogChecks: DialogChecks;
+  readonly liveness: Liveness;
   /** Ends a call whose endpoint is silent. */
   readonly lost: (call: Call, ending: Ending) => void;
   readonly lostCalls: LostCalls;
@@ -67,12 +61,12 @@ export class KeepAlive {
    * anyway.
    */
   #check(call: Call): void {
-    const { config, dialogChecks } = this.#parts;
+    const { config, liveness } = this.#parts;
     const settings = config.calls.keepAlive;
     if (!settings || call.phase.name !== 'up' || call.record.subscription) return;
     const states = (call.keepAlive ??= this.#newStates(settings));
     const isDue = (leg: LegIndex): boolean =>
-      this.#isDue(states[leg], this.#runtime.monotonicMs(), settings) && dialogChecks.mayAsk(call, leg);
+      this.#isDue(states[leg], this.#runtime.monotonicMs(), settings) && liveness.mayAsk(call, leg);
     for (const leg of BOTH_LEGS.filter(isDue))
       if (states[leg].answers === false) this.#refresh(call, leg, states[leg]);
       else this.#ask(call, leg, states[leg]);
@@ -111,16 +105,16 @@ export class KeepAlive {
       if (answer !== 'gone') this.#answered(call, leg, state, answer);
     };
     state.isAsked = true;
-    this.#parts.dialogChecks.ask(call, leg, { isKeepAlive: true, ending: KEEP_ALIVE, isWanted, done });
+    this.#parts.liveness.ask(call, leg, 'keepAlive', { isWanted, done });
   }
 
   #answered(call: Call, leg: LegIndex, state: KeepAliveState, answer: Answer): void {
-    const { config, dialogChecks, mesh } = this.#parts;
+    const { config, liveness, mesh } = this.#parts;
     const { misses = Infinity } = config.calls.keepAlive ?? {};
     // The result is outdated if the call has got another server meanwhile, which replaces its keep-alive states.
     if (call.keepAlive?.[leg] !== state) return;
     if (answer !== 'silent') {
-      state.answers = !dialogChecks.deniesAll(call.record.legs[leg]);
+      state.answers = !liveness.deniesAll(call.record.legs[leg]);
       noteAlive(state, state.atMs);
     } else if (mesh.mayAct(call.record.shard)) {
       // Silence towards a pod without the lease proves nothing about the endpoint.

@@ -8,7 +8,7 @@ import type { Runtime } from '../../base/runtime.ts';
 import { BOTH_LEGS, type Call } from '../call.ts';
 import type { CallCloser, Ending } from '../ending/call-closer.ts';
 import type { Calls } from '../call-table.ts';
-import type { DialogChecks } from '../liveness/dialog-checks.ts';
+import type { Liveness } from '../liveness/liveness.ts';
 import type { OwedResponses } from '../delivery/owed-responses.ts';
 import type { OwnRequests } from '../own-requests.ts';
 import type { LeavingPods } from '../../cluster/leaving-pods.ts';
@@ -37,7 +37,7 @@ export interface LostConnectionsParts {
   readonly calls: Calls;
   readonly closer: CallCloser;
   readonly config: ProxyConfig;
-  readonly dialogChecks: DialogChecks;
+  readonly liveness: Liveness;
   readonly leaving: LeavingPods;
   readonly mesh: MeshView;
   readonly owedResponses: OwedResponses;
@@ -119,13 +119,12 @@ export class LostConnections {
    * loss, it may have led the BYE of any call there, even after a re-home.
    */
   #askBalanced(pod: string): void {
-    const { calls, config, dialogChecks, mesh } = this.#parts;
+    const { calls, config, liveness, mesh } = this.#parts;
     if (mesh.isAlive(pod) || config.rehoming.checkCalls === false) return;
     for (const call of calls.values())
       for (const leg of BOTH_LEGS) {
         const side = call.record.legs[leg];
-        if (side.transport !== 'UDP' && hasStableContact(side))
-          dialogChecks.ask(call, leg, { priority: 'retry' });
+        if (side.transport !== 'UDP' && hasStableContact(side)) liveness.ask(call, leg, 'lostNode');
       }
   }
 

@@ -6,11 +6,19 @@ import { inventedDialog } from './invented-dialog.ts';
 import type { Ping, PingMethod } from '../own-requests.ts';
 
 /** How long a check waits for a response, in ms. By then, its request has been sent three times. */
-const LIMIT_MS = 1_800;
+export const LIMIT_MS = 1_800;
 
 /** What an endpoint says about a call. In a cross-check, an earlier answer of this list outweighs a later one. */
 const ANSWERS = ['known', 'gone', 'cannotTell', 'silent'] as const;
 export type Answer = (typeof ANSWERS)[number];
+
+/**
+ * Whether an endpoint that has failed a planned move was in its call. One that ignores the check has not vanished if it
+ * has answered the re-INVITE with 481.
+ */
+export function wasAlive(answer: Answer, reinviteStatus: number): boolean {
+  return answer === 'silent' ? reinviteStatus === 481 : answer !== 'gone';
+}
 
 export interface CrossQuestion extends Omit<Ping, 'method'> {
   /**

@@ -1,22 +1,22 @@
 // Watches a call after its re-home has begun, and derives an outcome for each leg: whether the endpoint followed,
 // refused, was unreachable, dropped the call, or still sends to a former pod. The outcomes go to `PeerOutcomes`.
 
-import { formatHostPort } from '../../../common/host-port.ts';
 import { hasStableContact } from '../../../dialog/addresses/hop.ts';
-import { peerOf } from '../../../dialog/record/peer-of.ts';
 import type { LegIndex } from '../../../dialog/record/record.ts';
-import { publicPartOf } from '../../../dialog/addresses/token.ts';
 import type { RehomeEffect } from '../../../policy/rehoming/index.ts';
 import type { ProxyConfig } from '../../../schema/config/proxy-config.ts';
 import type { FollowResult } from '../../../schema/reports/rehome-outcome.ts';
 import type { SipMessage } from '../../../sip/index.ts';
 import type { Runtime } from '../../base/runtime.ts';
 import type { Call, RequestWatcher } from '../call.ts';
+import type { MeshView } from '../../cluster/mesh-view.ts';
 import { isPhoneLeg } from '../../routing/next-hop/phone-leg.ts';
 import type { RouteTable } from '../../routing/routes/routes.ts';
 import type { Flow } from '../../transport/flow.ts';
 import type { Listeners } from '../../transport/listeners.ts';
-import { counterCheck, type CounterCheckParts } from './counter-check.ts';
+import { wasAlive, type Answer } from '../liveness/cross-check.ts';
+import type { Liveness } from '../liveness/liveness.ts';
+import { newOutcome } from './new-outcome.ts';
 import type { DatedOutcome, PeerOutcomes } from './peer-outcomes.ts';
 
 /**
@@ -33,9 +33,11 @@ const RETRIED_MS: Readonly<Record<'failover' | 'planned', Partial<Record<number,
   failover: { 488: 37_000, 491: 37_000, 500: 37_000 },
 };
 
-export interface RehomedCallParts extends CounterCheckParts {
+export interface RehomedCallParts {
   readonly config: ProxyConfig;
   readonly listeners: Listeners;
+  readonly liveness: Liveness;
+  readonly mesh: MeshView;
   readonly outcomes: PeerOutcomes;
   readonly routes: RouteTable;
   readonly runtime: Runtime;
@@ -44,7 +46,7 @@ export interface RehomedCallParts extends CounterCheckParts {
 interface WatchedLeg extends DatedOutcome {
   /** The endpoint's tag, which tells it from another endpoint that has got its leg since. */
   readonly remoteTag: string;
-  /** When the endpoint has accepted the re-home; Infinity before that. */
+  /** When the endpoint has accepted the re-home, by the wall clock; Infinity before that. */
   followedMs: number;
   /** The pod that has handed the call over; undefined after a failover. */
   readonly formerPod: string | undefined;
@@ -69,10 +71,10 @@ export class RehomedCall implements RequestWatcher {
     this.#legs = [this.#watch(0, isPlanned), this.#watch(1, isPlanned)];
   }
 
-  /** Whether the endpoint has accepted the re-home, and yet its BYE might go to a former pod. */
-  mayStray(leg: LegIndex): boolean {
+  /** When the endpoint has accepted the re-home, if its BYE might yet go to a former pod; otherwise Infinity. */
+  straysSinceMs(leg: LegIndex): number {
     const { followedMs, outcome } = this.#legs[leg];
-    return followedMs < Infinity && !outcome.hasStableContact && this.#isSameEndpoint(leg);
+    return !outcome.hasStableContact && this.#isSameEndpoint(leg) ? followedMs : Infinity;
   }
 
   /** A request of the re-home that has left along `flow` has got this response. */
@@ -89,7 +91,7 @@ export class RehomedCall implements RequestWatcher {
     if (watched.followedMs < Infinity) return;
     const isRefused = effect.type === 'kept' && effect.rehomeResult.state === 'refused';
     if (effect.type === 'home' || (isRefused && watched.outcome.hasStableContact)) {
-      watched.followedMs = runtime.monotonicMs();
+      watched.followedMs = runtime.wallMs();
       this.#note(effect.leg, 'followed');
     } else if (mesh.mayAct(this.#call.record.shard)) {
       if (isRefused) this.#refused(effect.leg, effect.rehomeResult.status);
@@ -113,22 +115,36 @@ export class RehomedCall implements RequestWatcher {
   }
 
   /**
-   * Reports a failed re-home, and starts its counter-check. A dropped call is reported at once. Silence is only
-   * reported after the counter-check, because the report makes the former pod take the call back.
+   * Reports a failed re-home, and asks whether the call was alive. A dropped call is reported at once. Silence is only
+   * reported after the answer, because the report makes the former pod take the call back.
    */
   #failed(leg: LegIndex, result: 'dropped' | 'unreachable'): void {
     const watched = this.#legs[leg];
-    const { formerPod, outcome } = watched;
+    const { outcome } = watched;
     outcome.result = result;
     if (watched.life === 'unknown' && !outcome.isReturn && this.#parts.config.rehoming.checkCalls !== false) {
       watched.life = 'checking';
-      const failed = { call: this.#call, formerPod, isDenied: outcome.status === 481, leg };
-      counterCheck(this.#parts, failed, (wasAlive) => {
-        if (watched.life === 'checking') watched.life = wasAlive ? 'proven' : 'unproven';
+      this.#askIfAlive(leg, (isAlive) => {
+        if (watched.life === 'checking') watched.life = isAlive ? 'proven' : 'unproven';
         this.#note(leg, outcome.result);
       });
     }
     if (result === 'dropped' || watched.life !== 'checking') this.#note(leg, result);
+  }
+
+  /** Asks from the address of the former pod if that pod is up, since the endpoint may refuse only the new one. */
+  #askIfAlive(leg: LegIndex, settle: (isAlive: boolean) => void): void {
+    const { liveness, mesh } = this.#parts;
+    const call = this.#call;
+    const { formerPod, outcome } = this.#legs[leg];
+    const { status } = outcome;
+    const through = formerPod !== undefined && mesh.isUp(formerPod) ? formerPod : undefined;
+    const isWanted = (): boolean =>
+      status === 481 || (through !== undefined && call.phase.name === 'up' && mesh.mayAct(call.record.shard));
+    const done = (answer: Answer | undefined): void => {
+      settle(answer === 'known' || (answer !== undefined && outcome.isPlanned && wasAlive(answer, status)));
+    };
+    liveness.probe(call, leg, { isWanted, done }, through);
   }
 
   /** The re-home has ended the call, because of this endpoint. */
@@ -152,7 +168,7 @@ export class RehomedCall implements RequestWatcher {
     const pod = this.#addresseeOf(leg, flow, isOwnUri);
     const crossingMs = CROSSING_MS[outcome.isPlanned ? 'planned' : 'failover'];
     // A request with the new Request-URI is not stale at another pod, since a load balancer may have chosen that pod.
-    const isStale = pod !== outcome.pod && !isOwnUri && runtime.monotonicMs() - followedMs >= crossingMs;
+    const isStale = pod !== outcome.pod && !isOwnUri && runtime.wallMs() - followedMs >= crossingMs;
     this.#noteRequest(leg, request, pod, isStale ? 'stale' : outcome.result);
   }
 
@@ -169,7 +185,8 @@ export class RehomedCall implements RequestWatcher {
    * long as that lasts, so over a connection the Request-URI decides, which says where it would connect to.
    */
   #addresseeOf(leg: LegIndex, { transport, via = '' }: Flow, isOwnUri: boolean): string {
-    const isAstray = this.mayStray(leg) && this.#isOtherPod(via, leg) && (transport === 'UDP' || !isOwnUri);
+    const isAstray =
+      this.straysSinceMs(leg) < Infinity && this.#isOtherPod(via, leg) && (transport === 'UDP' || !isOwnUri);
     return isAstray ? via : this.#parts.mesh.pod;
   }
 
@@ -198,7 +215,7 @@ export class RehomedCall implements RequestWatcher {
   }
 
   #watch(index: LegIndex, isPlanned: boolean): WatchedLeg {
-    const { id, legs, version } = this.#call.record;
+    const { legs } = this.#call.record;
     const leg = legs[index];
     return {
       beganMs: this.#parts.runtime.monotonicMs(),
@@ -207,24 +224,13 @@ export class RehomedCall implements RequestWatcher {
       life: 'unknown',
       remoteTag: leg.remoteTag,
       outcome: {
-        peer: peerOf(leg),
-        call: publicPartOf(id),
-        leg: index,
-        address: formatHostPort(leg.peer.address, leg.peer.port),
-        pod: this.#parts.mesh.pod,
-        attempt: version,
-        version: 0,
+        ...newOutcome(this.#call.record, index, this.#parts.mesh.pod),
         isPlanned,
         isReturn: legs.some(
           ({ home, rehomeResult }) => home.pod === this.#parts.mesh.pod && rehomeResult.state !== 'settled',
         ),
-        result: 'unreachable',
-        status: 0,
-        sentThrough: '',
         hasStableContact: hasStableContact(leg),
         ...(isPhoneLeg(leg, this.#parts.routes) && { isPhone: true }),
-        byeTo: '',
-        requestTo: '',
       },
     };
   }

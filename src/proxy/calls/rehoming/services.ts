@@ -18,7 +18,7 @@ export function buildRehoming(given: Core): RehomingServices {
     ...parts,
     newOffers: (call, job, observer) => new CallOffers(parts, call, job, observer),
   });
-  given.dialogChecks.register(rehoming.confirm.bind(rehoming));
+  given.liveness.register(rehoming.confirm.bind(rehoming));
   repeatRehomesAfterRegister(given);
   return { outcomes, rehoming };
 }

@@ -18,7 +18,7 @@ import type { NextHops } from '../../routing/next-hop/next-hop.ts';
 import type { Transactions } from '../../transactions/transactions.ts';
 import { flowTo, type Flow } from '../../transport/flow.ts';
 import type { Listeners } from '../../transport/listeners.ts';
-import type { DialogChecks } from '../liveness/dialog-checks.ts';
+import type { Liveness } from '../liveness/liveness.ts';
 import { cancelReinvite, MistakenInvite } from '../mistaken-invite.ts';
 import type { OwnRequest, OwnRequests, OwnRequestUser } from '../own-requests.ts';
 import { peersOf, type Pacer, type Turn } from '../pacer.ts';
@@ -35,7 +35,7 @@ const IGNORED_MS = 1_000;
 const EARLY_DIALOGS = [1, 2, 3];
 
 export interface InheritedCalleeParts {
-  readonly dialogChecks: DialogChecks;
+  readonly liveness: Liveness;
   readonly gateways: GatewayPods;
   readonly listeners: Listeners;
   readonly mesh: MeshView;

@@ -1,13 +1,10 @@
-import { publicPartOf } from '../../../dialog/addresses/token.ts';
+import { groupBy } from '../../../common/group-by.ts';
 import type { RehomeOutcome } from '../../../schema/reports/rehome-outcome.ts';
 import { peerOf } from '../../../dialog/record/peer-of.ts';
-import type { Call } from '../../calls/call.ts';
-import {
-  DECIDING_CALLS,
-  hasFailed,
-  RESULT_WITHIN_MS,
-  CANARY_CALLS,
-} from '../../calls/rehoming/peer-verdicts.ts';
+import { BOTH_LEGS, type Call } from '../../calls/call.ts';
+import { newOutcome } from '../../calls/rehoming/new-outcome.ts';
+import { DECIDING_CALLS, RESULT_WITHIN_MS, CANARY_CALLS } from '../../calls/rehoming/peer-verdicts.ts';
+import { canaryProgress } from './brake.ts';
 
 /** The peers of a call, each once. */
 export function peersOfCall({ record: { legs } }: Call): string[] {
@@ -37,10 +34,8 @@ export class Canary {
   /** The shard that takes these calls along; undefined if they move singly. */
   readonly shard: string | undefined;
   readonly #beganMs: number;
-  /** For each peer, the ids of its calls, by what is known about them. */
-  readonly #byPeer = new Map<string, Record<'open' | 'followed' | 'failed', Set<string>>>();
-  /** The calls with both endpoints at one peer, and the leg that has followed first. Such a call has followed only when both legs have. */
-  readonly #firstLegs = new Map<string, number | undefined>();
+  /** The outcome of each leg at one of the peers, by call and leg. */
+  readonly #outcomes = new Map<string, RehomeOutcome>();
 
   constructor(
     to: { pod: string; shard?: string },
@@ -51,15 +46,11 @@ export class Canary {
     this.pod = to.pod;
     this.shard = to.shard;
     this.#beganMs = nowMs;
-    for (const call of calls)
-      if (peersOfCall(call).length === 1) this.#firstLegs.set(publicPartOf(call.record.id), undefined);
-    for (const peer of peers) {
-      const ids = calls
-        .filter((call) => peersOfCall(call).includes(peer))
-        .map(({ record }) => publicPartOf(record.id));
-      if (ids.length > 0)
-        this.#byPeer.set(peer, { open: new Set(ids), followed: new Set(), failed: new Set() });
-    }
+    for (const outcome of calls.flatMap(({ record }) =>
+      BOTH_LEGS.map((leg) => newOutcome(record, leg, to.pod)),
+    ))
+      if (peers.includes(outcome.peer))
+        this.#outcomes.set(`${outcome.call} ${outcome.leg}`, { ...outcome, doubt: 'checking' });
   }
 
   /**
@@ -67,38 +58,31 @@ export class Canary {
    * not decide anything about its peer.
    */
   get decided(): string[] {
-    return [...this.#byPeer]
-      .filter(
-        ([, { failed, followed, open }]) => followed.size + open.size > 0 || failed.size >= DECIDING_CALLS,
-      )
-      .map(([peer]) => peer);
+    return this.#progress()
+      .filter(({ failed, followed, open }) => followed + open > 0 || failed >= DECIDING_CALLS)
+      .map(({ peer }) => peer);
   }
 
   isOver(nowMs: number): boolean {
     if (nowMs - this.#beganMs > RESULT_WITHIN_MS) return true;
-    return [...this.#byPeer.values()].every(
-      ({ followed, open }) => open.size === 0 || followed.size >= DECIDING_CALLS,
-    );
+    return this.#progress().every(({ followed, open }) => open === 0 || followed >= DECIDING_CALLS);
   }
 
   learn(outcome: RehomeOutcome): void {
-    const ids = this.#byPeer.get(outcome.peer);
-    if (outcome.pod !== this.pod || outcome.doubt === 'checking' || this.#awaitsOtherLeg(outcome)) return;
-    if (ids?.open.delete(outcome.call) && outcome.doubt === undefined)
-      ids[hasFailed(outcome) ? 'failed' : 'followed'].add(outcome.call);
+    if (outcome.pod !== this.pod || outcome.doubt === 'checking') return;
+    const key = `${outcome.call} ${outcome.leg}`;
+    if (this.#outcomes.get(key)?.doubt === 'checking') this.#outcomes.set(key, outcome);
     if (outcome.result === 'dropped') this.leaveOut(outcome.call);
-  }
-
-  #awaitsOtherLeg(outcome: RehomeOutcome): boolean {
-    const { call, leg } = outcome;
-    if (hasFailed(outcome) || !this.#firstLegs.has(call) || (this.#firstLegs.get(call) ?? leg) !== leg)
-      return false;
-    this.#firstLegs.set(call, leg);
-    return true;
   }
 
   /** Stops waiting for a call of which no further outcome will come. */
   leaveOut(id: string): void {
-    for (const { open } of this.#byPeer.values()) open.delete(id);
+    for (const key of BOTH_LEGS.map((leg) => `${id} ${leg}`))
+      if (this.#outcomes.get(key)?.doubt === 'checking') this.#outcomes.delete(key);
+  }
+
+  #progress(): (ReturnType<typeof canaryProgress> & { peer: string })[] {
+    const byPeer = groupBy([...this.#outcomes.values()], ({ peer }) => peer);
+    return [...byPeer].map(([peer, own]) => ({ peer, ...canaryProgress(own) }));
   }
 }

@@ -1,25 +1,27 @@
 import { groupBy } from '../../../common/group-by.ts';
 import { sumOf } from '../../../common/sum.ts';
+import { publicPartOf } from '../../../dialog/addresses/token.ts';
+import { peerOf } from '../../../dialog/record/peer-of.ts';
 import type { ProxyConfig } from '../../../schema/config/proxy-config.ts';
 import { BRAKE_TEXTS, type BrakeState } from '../../../schema/reports/brake-state.ts';
 import type { MoveCause } from '../../../schema/status/move-causes.ts';
-import type { Call } from '../../calls/call.ts';
+import { BOTH_LEGS, type Call } from '../../calls/call.ts';
 import type { Calls } from '../../calls/call-table.ts';
+import type { Liveness } from '../../calls/liveness/liveness.ts';
 import type { MeshView } from '../../cluster/mesh-view.ts';
 import {
   failureIn,
   faultText,
-  nextCanaryMs,
   peersIn,
   RECENT_MS,
   REMEMBERED_MS,
   suspicionIn,
   CANARY_CALLS,
-  type Fault,
+  DECIDING_CALLS,
 } from '../../calls/rehoming/peer-verdicts.ts';
+import { stoppingFault } from './brake.ts';
 import { peersOfCall } from './canary.ts';
 import { Canaries, type Load, type CanariesParts } from './canaries.ts';
-import { RollCall, type RollCallParts } from './roll-call.ts';
 
 /**
  * How the brake treats the moves of each cause.
@@ -72,9 +74,10 @@ export interface BrakeWait {
 /** The answered calls of one shard. */
 type ShardCalls = Pick<Load, 'byPeer' | 'calls'>;
 
-export interface MoveBrakeParts extends CanariesParts, RollCallParts {
+export interface MoveBrakeParts extends CanariesParts {
   readonly calls: Calls;
   readonly config: ProxyConfig;
+  readonly liveness: Liveness;
   readonly mesh: MeshView;
 }
 
@@ -88,7 +91,10 @@ export class MoveBrake {
   readonly #canaries: Canaries;
   /** The peers that have had more calls here than a canary takes, since the present moves began. */
   readonly #busyPeers = new Set<string>();
-  readonly #rollCalls = new Map<string, RollCall>();
+  /** The peers whose moved calls seem to have been dead, and since when, by the wall clock. */
+  readonly #suspects = new Map<string, number>();
+  /** The calls of these peers that have proved to be alive since then, each as its public id and the peer. */
+  readonly #proven = new Set<string>();
   /** The peers that had a fault in the last review. */
   #faulty: readonly string[] = [];
   #census: Map<string, ShardCalls> | undefined;
@@ -100,7 +106,12 @@ export class MoveBrake {
   constructor(parts: MoveBrakeParts) {
     this.#parts = parts;
     this.#canaries = new Canaries(parts);
-    parts.outcomes.listen((outcome) => this.#rollCalls.get(outcome.peer)?.learn(outcome));
+    parts.outcomes.listen(({ address, call, doubt, isPlanned, peer, result }) => {
+      if (!isPlanned || !this.#proven.has(`${call} ${peer}`)) return;
+      if (result === 'followed') this.#proven.delete(`${call} ${peer}`);
+      // The endpoint makes a live call look dead by ending it upon its re-home, so all its failures count.
+      if (doubt === 'unproven') parts.outcomes.removeDoubts(peer, address);
+    });
   }
 
   /** Why moves wait now; undefined if none does. */
@@ -128,7 +139,7 @@ export class MoveBrake {
     const waits = new Map([...this.#holds(braked), ...(mayHandOver ? this.#pathHolds(braked) : [])]);
     const untried = braked.filter(({ shard }) => !waits.has(shard));
     const trying =
-      untried.length > 0 && this.#awaitsRollCall()
+      untried.length > 0 && this.#awaitsProofs()
         ? untried.map(({ shard }) => shard)
         : this.#canaries.advance(this.#loadsOf(untried), mayHandOver);
     for (const shard of trying) waits.set(shard, TRYING);
@@ -180,34 +191,42 @@ export class MoveBrake {
 
   #forgetCanaries(): void {
     this.#canaries.reset();
-    this.#rollCalls.clear();
+    this.#suspects.clear();
+    this.#proven.clear();
   }
 
   /**
-   * Starts a roll call for each peer whose doubtful failures would stop the moves if they were proven. Returns whether
-   * a roll call still waits for answers.
+   * Finds the live calls of each peer whose unproven failures would stop the moves, since its next canary needs calls
+   * that are known to be alive before they move. Returns whether answers are still missing.
    */
-  #awaitsRollCall(): boolean {
-    const { config, outcomes } = this.#parts;
-    for (const peer of peersIn(config).filter((each) => !this.#rollCalls.has(each))) {
+  #awaitsProofs(): boolean {
+    const { config, liveness, outcomes, runtime } = this.#parts;
+    for (const peer of peersIn(config).filter((each) => !this.#suspects.has(each))) {
       const planned = outcomes
         .of(peer)
         .filter(({ outcome }) => outcome.isPlanned && outcome.doubt !== 'checking');
       const faults = [0, RECENT_MS].map((agoMs) => suspicionIn(planned, this.#beganMs - agoMs));
-      if (faults.some((fault) => fault?.example.doubt && fault.failed > 1))
-        this.#rollCalls.set(peer, new RollCall(this.#parts, peer));
+      if (faults.some((fault) => fault?.example.doubt && fault.failed >= DECIDING_CALLS))
+        this.#suspects.set(peer, runtime.wallMs());
     }
-    for (const [peer, rollCall] of this.#rollCalls)
-      for (const { byPeer } of this.#shards().values())
-        for (const call of byPeer.get(peer) ?? []) rollCall.add(call);
-    return [...this.#rollCalls.values()].some(({ isOpen }) => isOpen);
+    let isWaiting = false;
+    for (const [peer, sinceMs] of this.#suspects)
+      for (const call of [...this.#shards().values()].flatMap(({ byPeer }) => byPeer.get(peer) ?? [])) {
+        const legs = BOTH_LEGS.filter((leg) => peerOf(call.record.legs[leg]) === peer);
+        const answers = legs.map((leg) => liveness.isAliveSince(call, leg, sinceMs));
+        if (answers.every(Boolean)) this.#proven.add(`${publicPartOf(call.record.id)} ${peer}`);
+        isWaiting ||= answers.includes(undefined);
+      }
+    return isWaiting;
   }
 
   #holds(moves: readonly BrakedMove[]): Map<string, BrakeWait> {
+    const { config, outcomes } = this.#parts;
     const holds = new Map<string, BrakeWait>();
     const faulty: string[] = [];
     for (const [isOptional, some] of groupBy(moves, ({ cause }) => BRAKING[cause] === 'optional')) {
-      const faults = peersIn(this.#parts.config).flatMap((peer) => this.#faultOf(peer, isOptional) ?? []);
+      const due = { beganMs: this.#beganMs, nowMs: this.#reviewedMs, isOptional };
+      const faults = peersIn(config).flatMap((peer) => stoppingFault(outcomes.of(peer), due) ?? []);
       faulty.push(...faults.map(({ example }) => example.peer));
       for (const { shard } of some) {
         const fault = faults.find(({ example }) => this.#shards().get(shard)?.byPeer.has(example.peer));
@@ -235,18 +254,6 @@ export class MoveBrake {
     });
   }
 
-  /**
-   * The fault of a peer that stops the moves, if any. The outcomes since the present moves began are also judged alone,
-   * so that good moves just before do not outweigh failed canary calls.
-   */
-  #faultOf(peer: string, isOptional: boolean): Fault | undefined {
-    const all = this.#parts.outcomes.of(peer).filter(({ outcome }) => isOptional || outcome.isPlanned);
-    if (isOptional && this.#parts.runtime.monotonicMs() >= nextCanaryMs(all, RECENT_MS)) return undefined;
-    return [0, isOptional ? REMEMBERED_MS : RECENT_MS]
-      .map((agoMs) => failureIn(all, this.#beganMs - agoMs))
-      .find((fault) => fault && fault.failed > 1);
-  }
-
   #loadsOf(moves: readonly BrakedMove[]): Load[] {
     if (moves.length === 0) return [];
     const shards = this.#shards();
@@ -264,10 +271,10 @@ export class MoveBrake {
     });
   }
 
-  /** Leaves out the calls that the peer's roll call has not found alive, since a dead call is of no use as a canary. */
+  /** Leaves out the calls of a suspect that have not proved to be alive, since a dead call is of no use as a canary. */
   #liveAmong(calls: readonly Call[], peer: string): readonly Call[] {
-    const rollCall = this.#rollCalls.get(peer);
-    return rollCall ? calls.filter((call) => rollCall.isAlive(call)) : calls;
+    if (!this.#suspects.has(peer)) return calls;
+    return calls.filter(({ record }) => this.#proven.has(`${publicPartOf(record.id)} ${peer}`));
   }
 
   #shards(): ReadonlyMap<string, ShardCalls> {

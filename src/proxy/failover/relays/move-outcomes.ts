@@ -1,21 +1,21 @@
-import { peerOf } from '../../../dialog/record/peer-of.ts';
-import { formatHostPort } from '../../../common/host-port.ts';
 import type { LegIndex } from '../../../dialog/record/record.ts';
-import { publicPartOf } from '../../../dialog/addresses/token.ts';
 import type { ProxyConfig } from '../../../schema/config/proxy-config.ts';
 import type { FollowResult } from '../../../schema/reports/rehome-outcome.ts';
 import type { Runtime } from '../../base/runtime.ts';
 import { BOTH_LEGS, type Call } from '../../calls/call.ts';
-import type { Answer } from '../../calls/liveness/cross-check.ts';
-import { peersOf, type Turn } from '../../calls/pacer.ts';
-import type { CounterCheckParts } from '../../calls/rehoming/counter-check.ts';
+import { wasAlive, type Answer } from '../../calls/liveness/cross-check.ts';
+import type { Liveness } from '../../calls/liveness/liveness.ts';
+import { newOutcome } from '../../calls/rehoming/new-outcome.ts';
+import type { MeshView } from '../../cluster/mesh-view.ts';
 import type { DatedOutcome, PeerOutcomes } from '../../calls/rehoming/peer-outcomes.ts';
 
 /** An endpoint gives these responses while it is busy with a request of its own. */
 const BUSY: ReadonlySet<number> = new Set([491, 500]);
 
-export interface MoveOutcomesParts extends CounterCheckParts {
+export interface MoveOutcomesParts {
   readonly config: ProxyConfig;
+  readonly liveness: Liveness;
+  readonly mesh: MeshView;
   readonly relayOutcomes: PeerOutcomes;
   readonly runtime: Runtime;
 }
@@ -58,12 +58,14 @@ export class MoveOutcomes {
       done();
       return;
     }
-    this.#ask(leg, (answer) => {
+    const { liveness } = this.#parts;
+    const answered = (answer: Answer = 'cannotTell'): void => {
       this.#life[leg] = answer;
       // A dead call must not keep live calls waiting.
       if (answer === 'gone' || answer === 'silent') this.#giveUp(leg);
       this.askSilent(done);
-    });
+    };
+    liveness.probe(this.#call, leg, { isWanted: () => liveness.mayAsk(this.#call, leg), done: answered });
   }
 
   /** Notes the result of one leg, and returns whether it is proven, and so counts for or against the peer. */
@@ -78,28 +80,11 @@ export class MoveOutcomes {
     if (result === 'refused') return !BUSY.has(status);
     if (result !== 'dropped' && result !== 'unreachable') return true;
     const life = this.#life[leg];
-    if (life === undefined) return this.#parts.config.rehoming.checkCalls === false;
-    // An endpoint that answers the re-INVITE has not vanished. It only ignores checks.
-    return life === 'silent' ? status === 481 : life !== 'gone';
+    return life ? wasAlive(life, status) : this.#parts.config.rehoming.checkCalls === false;
   }
 
   #giveUp(leg: LegIndex): void {
     if (this.#dated[leg].outcome.doubt === 'checking') this.#note(leg, 'unproven');
-  }
-
-  #ask(leg: LegIndex, done: (answer: Answer) => void): void {
-    const { dialogChecks, pacer, writer } = this.#parts;
-    const call = this.#call;
-    const run = (): Turn => {
-      if (!dialogChecks.mayAsk(call, leg)) {
-        done('cannotTell');
-        return 'needless';
-      }
-      if (!writer.prepareCSeq(call, leg)) return 'later';
-      dialogChecks.crossCheck(call, leg, { done });
-      return 'sent';
-    };
-    pacer.add({ priority: 'retry', peers: peersOf(call.record, [leg]), run });
   }
 
   #note(leg: LegIndex, doubt: 'checking' | 'unproven' | undefined): void {
@@ -111,29 +96,8 @@ export class MoveOutcomes {
 
   #newOutcome(index: LegIndex, relay: string): DatedOutcome {
     const { mesh, runtime } = this.#parts;
-    const { id, legs } = this.#call.record;
-    const leg = legs[index];
     const beganMs = runtime.monotonicMs();
-    return {
-      beganMs,
-      outcome: {
-        peer: peerOf(leg),
-        call: publicPartOf(id),
-        leg: index,
-        address: formatHostPort(leg.peer.address, leg.peer.port),
-        pod: mesh.pod,
-        relay,
-        attempt: Math.round(beganMs),
-        version: 0,
-        isPlanned: true,
-        isReturn: false,
-        result: 'unreachable',
-        status: 0,
-        sentThrough: '',
-        hasStableContact: false,
-        byeTo: '',
-        requestTo: '',
-      },
-    };
+    const outcome = newOutcome(this.#call.record, index, mesh.pod);
+    return { beganMs, outcome: { ...outcome, relay, attempt: Math.round(beganMs) } };
   }
 }

@@ -213,13 +213,13 @@ export class PlannedMove {
       },
       ended: end,
       settled: () => {
-        if (this.#isAudioMissing) this.#counterCheck(failure);
+        if (this.#isAudioMissing) this.#listenAfterReturn(failure);
         else end();
       },
     };
   }
 
-  #counterCheck(failure: Failure): void {
+  #listenAfterReturn(failure: Failure): void {
     this.#audio.listenAfterReturn(relayOf(this.#plan.from), (resumed) => {
       for (const leg of resumed) this.#outcomes.settle(leg, 'mute');
       this.#end(resumed.length > 0 && failure.retry === 'soon' ? { ...failure, retry: 'later' } : failure);

@@ -7,7 +7,7 @@ import { nameOfRelay } from '../../media/relay-client.ts';
 import { RECENT_MS } from '../../calls/rehoming/peer-verdicts.ts';
 import { pauseLonger } from './move-pauses.ts';
 import { PlannedMove, type MoveEnd, type PlannedMoveParts } from './planned-move.ts';
-import { RelayBrake, type RelayBrakeParts, type RelayVerdict } from './relay-brake.ts';
+import { RelayCanaries, type RelayCanariesParts, type RelayVerdict } from './relay-canaries.ts';
 
 /** The most moves that begin in one round. They are limited because each move first queries its relay. */
 const PER_ROUND = 100;
@@ -26,14 +26,14 @@ export interface UnemptiedRelay {
   readonly why: string;
 }
 
-export interface PlannedMovesParts extends PlannedMoveParts, RelayBrakeParts {
+export interface PlannedMovesParts extends PlannedMoveParts, RelayCanariesParts {
   readonly siteReach: SiteReach;
 }
 
 /** Decides when the calls of a working relay leave it: because the relay is removed, its site is drained, or a user asks for it. */
 export class PlannedMoves {
   readonly #parts: PlannedMovesParts;
-  readonly #brake: RelayBrake;
+  readonly #canaries: RelayCanaries;
   /** The calls that are moving, with the sessions to which they may return. */
   readonly #moving = new Map<Call, MediaSession>();
   /** Why the last move of a call has failed. */
@@ -42,7 +42,7 @@ export class PlannedMoves {
 
   constructor(parts: PlannedMovesParts) {
     this.#parts = parts;
-    this.#brake = new RelayBrake(parts);
+    this.#canaries = new RelayCanaries(parts);
   }
 
   /** The relays that could not be emptied, as of the last round. */
@@ -74,7 +74,7 @@ export class PlannedMoves {
   round(calls: readonly Call[]): boolean {
     const staying: { relay: string; why: string }[] = [];
     let begun = 0;
-    this.#brake.nextRound();
+    this.#canaries.nextRound();
     for (const call of this.#moving.keys()) if (call.phase.name === 'ended') this.#moving.delete(call);
     for (const call of calls.filter((each) => !this.#moving.has(each))) {
       const verdict = this.#review(call);
@@ -127,6 +127,8 @@ export class PlannedMoves {
       .filter((relay) => !siteReach.isDrained(relay) && !relays.isSame(relay, relayOf(media)));
     const [relay] = others;
     // The drain of a site has no brake, and its calls get a re-INVITE in any case.
-    return relay && !relays.isToBeEmptied(media) ? { kind: 'go', relay } : this.#brake.review(call, others);
+    return relay && !relays.isToBeEmptied(media)
+      ? { kind: 'go', relay }
+      : this.#canaries.review(call, others);
   }
 }

@@ -5,7 +5,7 @@ import { DEFAULT_PROBE } from '../../../schema/config/proxy-config.ts';
 import type { Runtime } from '../../base/runtime.ts';
 import type { Call } from '../../calls/call.ts';
 import type { Answer } from '../../calls/liveness/cross-check.ts';
-import type { DialogChecks } from '../../calls/liveness/dialog-checks.ts';
+import type { Liveness, Question } from '../../calls/liveness/liveness.ts';
 import type { LostCalls } from '../../calls/ending/lost-calls.ts';
 import type { PingMethod } from '../../calls/own-requests.ts';
 import type { ServerCalls } from '../../calls/server-calls.ts';
@@ -25,7 +25,7 @@ interface Schedule {
 }
 
 export interface RestartChecksParts {
-  readonly dialogChecks: DialogChecks;
+  readonly liveness: Liveness;
   readonly lostCalls: LostCalls;
   readonly serverCalls: ServerCalls;
   readonly servers: Servers;
@@ -41,8 +41,6 @@ export class RestartChecks {
   readonly #parts: RestartChecksParts;
   readonly #scheduleOf = memoised<Server, Schedule>(() => ({ dueMs: 0 }));
   readonly #rounds: RepeatedTask;
-  /** The legs that are being asked, or that their server has forgotten. */
-  readonly #asked = new WeakSet<Leg>();
 
   constructor(runtime: Runtime, parts: RestartChecksParts) {
     this.#runtime = runtime;
@@ -64,7 +62,7 @@ export class RestartChecks {
       // A server that has never answered a probe may take an OPTIONS for an error, and end the call.
       if (!server.hasAnswered || server.silences > 0) continue;
       const schedule = this.#scheduleOf(server);
-      const { name } = this.#parts.dialogChecks.methods.ofServer(server);
+      const { name } = this.#parts.liveness.methods.ofServer(server);
       if (name !== schedule.method) delete schedule.resting;
       else if (nowMs < schedule.dueMs) continue;
       if (!this.#askOne(server, nowMs)) continue;
@@ -79,52 +77,50 @@ export class RestartChecks {
    * the newest call, since older ones may date from before a restart.
    */
   #askOne(server: Server, nowMs: number): boolean {
-    const { dialogChecks, lostCalls, serverCalls } = this.#parts;
+    const { liveness, lostCalls, serverCalls } = this.#parts;
     const schedule = this.#scheduleOf(server);
-    const isProven = dialogChecks.methods.ofServer(server).isProven();
+    const isProven = liveness.methods.ofServer(server).isProven();
     const calls = isProven ? serverCalls.at(server) : [...serverCalls.at(server)].reverse();
-    const call = this.#first(calls, server, (leg) => !this.#asked.has(leg));
+    const call = this.#first(calls, server, (leg) => this.#isUndecided(leg));
     if (!call) return false;
     const { id } = call.record;
     if (!isProven && schedule.resting?.id === id && nowMs < schedule.resting.untilMs) return true;
     const isOldest = call === this.#first(serverCalls.at(server), server, () => true);
-    this.#ask(call, server, 'call', (answer) => {
+    const done = (answer: Answer | undefined): void => {
+      if (!answer) return;
       if (answer === 'gone') this.#askAll(server);
       else if (answer !== 'known') schedule.resting = { id, untilMs: nowMs + REST_MS };
       else if (isOldest) lostCalls.noteIntact(server, this.#runtime.wallMs());
-    });
+    };
+    this.#ask(call, server, { priority: 'call', done });
     return true;
   }
 
   #first(calls: Iterable<Call>, server: Server, isSought: (leg: Leg) => boolean): Call | undefined {
-    const { dialogChecks } = this.#parts;
+    const { liveness } = this.#parts;
     for (const call of calls) {
       const index = legAt(call, server);
       const leg = call.record.legs[index];
-      const mayAsk = call.servers[index] === server && dialogChecks.mayAsk(call, index);
-      if (mayAsk && !dialogChecks.deniesAll(leg) && isSought(leg)) return call;
+      const mayAsk = call.servers[index] === server && liveness.mayAsk(call, index);
+      if (mayAsk && !liveness.deniesAll(leg) && isSought(leg)) return call;
     }
     return undefined;
   }
 
   #askAll(server: Server): void {
-    for (const call of this.#parts.serverCalls.at(server)) this.#ask(call, server, 'check');
+    for (const call of this.#parts.serverCalls.at(server)) this.#ask(call, server, {});
   }
 
-  /**
-   * Asks the server whether it knows a call. It avoids re-INVITEs, which some servers take for a new call if they have
-   * forgotten the dialog.
-   */
-  #ask(call: Call, server: Server, priority: 'call' | 'check', answered?: (answer: Answer) => void): void {
+  #ask(call: Call, server: Server, question: Question): void {
     const index = legAt(call, server);
-    const leg = call.record.legs[index];
-    if (call.servers[index] !== server || this.#asked.has(leg)) return;
-    this.#asked.add(leg);
-    const done = (answer: Answer | undefined): void => {
-      if (answer !== 'gone') this.#asked.delete(leg);
-      if (answer) answered?.(answer);
-    };
-    this.#parts.dialogChecks.ask(call, index, { priority, avoidsOffers: true, done });
+    if (call.servers[index] === server && this.#isUndecided(call.record.legs[index]))
+      this.#parts.liveness.ask(call, index, 'restart', question);
+  }
+
+  /** Whether a leg is not being asked, and has not been found forgotten. */
+  #isUndecided(leg: Leg): boolean {
+    const { answer, atMs } = this.#parts.liveness.lastCheck(leg, 'restart');
+    return atMs < Infinity && answer !== 'gone';
   }
 }
 

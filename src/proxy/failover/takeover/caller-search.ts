@@ -2,7 +2,7 @@ import { isWebSocket } from '../../../common/transport.ts';
 import type { EditableRecord } from '../../../dialog/record/record.ts';
 import type { Runtime } from '../../base/runtime.ts';
 import { SilenceTimer } from '../../base/silence-timer.ts';
-import type { DialogChecks } from '../../calls/liveness/dialog-checks.ts';
+import type { Liveness } from '../../calls/liveness/liveness.ts';
 import type { GatewayPods } from '../../cluster/reach/gateway-pods.ts';
 import type { MeshView } from '../../cluster/mesh-view.ts';
 import type { StalledPods } from '../../cluster/stalled-pods.ts';
@@ -19,7 +19,7 @@ const RETRY_MS = 700;
 
 export interface CallerSearchParts {
   readonly connections: SipConnections;
-  readonly dialogChecks: DialogChecks;
+  readonly liveness: Liveness;
   readonly gateways: GatewayPods;
   readonly mesh: MeshView;
   readonly nextHops: NextHops;
@@ -69,11 +69,11 @@ export class CallerSearch {
   }
 
   #ask(): void {
-    const { dialogChecks, nextHops, runtime } = this.#parts;
+    const { liveness, nextHops, runtime } = this.#parts;
     const { record } = this.#caller;
     const [{ localTag }] = record.legs;
     if (this.#isOver) return;
-    dialogChecks.crossCheck(record, 0, {
+    liveness.crossCheck(record, 0, {
       first: 'OPTIONS',
       // CSeq 0, since some callers carry the number over into the call's next dialog, which begins with 1. A 500 for
       // this number also proves that the dialog exists.

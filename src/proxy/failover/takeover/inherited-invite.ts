@@ -17,7 +17,7 @@ import type { CallWriter } from '../../calls/call-writer.ts';
 import type { CallEnd } from '../../cdr/cdr.ts';
 import type { CdrWriter } from '../../cdr/cdr-writer.ts';
 import type { Answer } from '../../calls/liveness/cross-check.ts';
-import type { DialogChecks } from '../../calls/liveness/dialog-checks.ts';
+import type { Liveness } from '../../calls/liveness/liveness.ts';
 import type { InheritedCallee } from '../../calls/ringing/inherited-callee.ts';
 import type { OwedResponses } from '../../calls/delivery/owed-responses.ts';
 import type { PickUpCheck } from '../../calls/ringing/pick-up-check.ts';
@@ -55,7 +55,7 @@ export interface InheritedInviteParts {
   readonly challenges: Challenges;
   readonly closer: CallCloser;
   readonly consents: Consents;
-  readonly dialogChecks: DialogChecks;
+  readonly liveness: Liveness;
   readonly gateways: GatewayPods;
   readonly knownTargets: KnownTargets;
   readonly listeners: Listeners;
@@ -197,7 +197,7 @@ export class InheritedInvite {
 
   /** Asks the caller about each dialog that it may have, and hangs up on the callee if the caller denies them all. */
   #endIfDenied([localTag, ...others]: readonly string[]): void {
-    const { dialogChecks, media } = this.#parts;
+    const { liveness, media } = this.#parts;
     const record = this.#record;
     if (localTag === undefined) {
       this.#callee.hangUp();
@@ -208,7 +208,7 @@ export class InheritedInvite {
       if (answer === 'gone') this.#endIfDenied(others);
     };
     // INFO goes first, because many endpoints accept an OPTIONS in any dialog.
-    dialogChecks.crossCheck(record, 0, { first: 'INFO', localTag, done });
+    liveness.crossCheck(record, 0, { first: 'INFO', localTag, done });
   }
 
   /** Writes the CDR of a call that no pod within reach can end. */

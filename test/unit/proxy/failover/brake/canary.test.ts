@@ -7,7 +7,7 @@ const IDS = ['first', 'second', 'third'];
 
 describe('the trial of calls that come from a carrier and go back to it', () => {
   function afterFirstLegs() {
-    const leg = { listener: 'public', target: 'carrier' };
+    const leg = { listener: 'public', target: 'carrier', peer: { address: '192.0.2.1', port: 5060 } };
     const calls = IDS.map((id) => ({ record: { id, legs: [leg, leg] } }));
     const canary = new Canary({ pod: 'b' }, calls, [PEER], 0);
     const learn = (leg, result) => {

@@ -1,12 +1,16 @@
-// Checks whether an endpoint still knows an answered call, with an OPTIONS or INFO within the dialog. A doubtful 481 is
-// confirmed by a re-INVITE. If the endpoint has lost the call, the call is ended, or gets another server.
+// The one service that finds out whether an endpoint is still in its answered call (protocol §5). A leg's last proof of
+// life is its `aliveMs`, which every accepted request advances. Whoever needs a newer proof names a purpose, and the
+// service sends an OPTIONS or INFO within the dialog. If the endpoint has lost the call, the call is ended, or gets
+// another server.
 
 import { hasReferrerLeft } from '../../../dialog/record/either-leg.ts';
 import { noteInCall, provesAlive } from '../../../dialog/record/last-alive.ts';
 import { otherLeg, type Leg, type LegIndex } from '../../../dialog/record/record.ts';
-import { formatReason } from '../../../sip/index.ts';
 import { EDIT, type Dialog } from '../../base/edit-key.ts';
+import { SilenceTimer } from '../../base/silence-timer.ts';
+import type { ClusterAddresses } from '../../cluster/cluster-addresses.ts';
 import type { MeshView } from '../../cluster/mesh-view.ts';
+import type { NextHops } from '../../routing/next-hop/next-hop.ts';
 import type { Call } from '../call.ts';
 import type { CallCloser, Ending } from '../ending/call-closer.ts';
 import type { CallWriter } from '../call-writer.ts';
@@ -17,73 +21,73 @@ import {
   type CheckMethod,
   type CheckMethodsParts,
 } from './check-methods.ts';
-import { CrossCheck, type Answer, type CrossQuestion } from './cross-check.ts';
+import { CrossCheck, LIMIT_MS, type Answer, type CrossQuestion } from './cross-check.ts';
 import type { LateByes } from '../ending/late-byes.ts';
 import type { LostCalls } from '../ending/lost-calls.ts';
 import type { OwedAnswers } from '../delivery/owed-answers.ts';
 import type { PingMethod } from '../own-requests.ts';
 import { peersOf, type PacedTask, type Pacer, type Turn } from '../pacer.ts';
-
-const LEFT: Ending = {
-  cause: 'left',
-  reason: formatReason({ protocol: 'SIP', cause: 481, text: 'Re-home refused' }),
-};
+import { LEFT, PURPOSES, type Purpose, type PurposeRule } from './purposes.ts';
 
 export interface Question {
-  /** The priority at the pacer. The default is `check`, which is the lowest. */
-  readonly priority?: PacedTask['priority'];
-  /**
-   * The check is a keep-alive, for which any response will do, so the endpoint gets an OPTIONS whatever its test has
-   * shown.
-   */
-  readonly isKeepAlive?: boolean;
-  /** No re-INVITE may confirm a 481. */
-  readonly avoidsOffers?: boolean;
-  /**
-   * Nothing suggests that the call is over. So a doubtful 481 ends it only if the re-INVITE gets 481, too. An endpoint
-   * whose test has found no method gets an OPTIONS.
-   */
-  readonly isRoutine?: boolean;
-  /** How the call ends if it is gone. */
-  readonly ending?: Ending;
   /** Called when the request has its turn at the pacer. If it returns false, the question is dropped. */
   readonly isWanted?: () => boolean;
   /** Gets the endpoint's answer, or undefined if the question was dropped because of the state of the call. */
   readonly done?: (answer: Answer | undefined) => void;
+  /** Replaces the priority of the purpose. */
+  readonly priority?: PacedTask['priority'];
+}
+
+/** The last check of a leg for one purpose. `atMs` is when it was over, by the wall clock; Infinity while it is open. */
+export interface LastCheck {
+  readonly atMs: number;
+  readonly answer?: Answer;
+}
+
+const NONE: LastCheck = { atMs: -Infinity };
+const OPEN: LastCheck = { atMs: Infinity };
+
+/** What the checks of one leg have shown. */
+interface Findings extends Partial<Record<Purpose, LastCheck | undefined>> {
+  /** The method that the leg has accepted last, or `none` if it has denied a call that it knew. */
+  accepted?: PingMethod | 'none';
 }
 
 /** Sends a leg a re-INVITE, and ends the call in the given way if the re-INVITE gets 481. `done` is called once. */
 export type Confirmer = (call: Call, leg: LegIndex, done: (answer: Answer) => void, ending?: Ending) => void;
 
-interface Check extends Question {
+interface Check extends Omit<Question, 'priority'>, PurposeRule {
   readonly call: Call;
   readonly index: LegIndex;
   /** The leg as it was when the check began, since the call may get another endpoint meanwhile. */
   readonly leg: Leg;
+  /** When the question came, by the wall clock. A later proof makes the request needless. */
+  readonly askedMs: number;
 }
 
-export interface DialogChecksParts extends CheckMethodsParts {
+export interface LivenessParts extends CheckMethodsParts {
+  readonly addresses: ClusterAddresses;
   readonly closer: CallCloser;
   readonly lateByes: LateByes;
   readonly lostCalls: LostCalls;
   readonly mesh: MeshView;
+  readonly nextHops: NextHops;
   readonly owedAnswers: OwedAnswers;
   readonly pacer: Pacer;
   readonly writer: CallWriter;
 }
 
 /**
- * Asks an endpoint whether it knows a call (protocol §5). Some endpoints answer every check with 481. So a 481 is believed only if the same
+ * Asks endpoints whether they know their calls. Some endpoints answer every check with 481. So a 481 is believed only if the same
  * request was accepted earlier in this call, or by a watched server in any call. Otherwise a re-INVITE decides.
  */
-export class DialogChecks {
+export class Liveness {
   readonly methods: CheckMethods;
-  readonly #parts: DialogChecksParts;
-  /** The method that a leg has accepted last, or `none` if it has denied a call that it knew. */
-  readonly #accepted = new WeakMap<Leg, PingMethod | 'none'>();
+  readonly #parts: LivenessParts;
+  readonly #findings = new WeakMap<Leg, Findings>();
   #confirmer: Confirmer | undefined;
 
-  constructor(parts: DialogChecksParts) {
+  constructor(parts: LivenessParts) {
     this.#parts = parts;
     this.methods = new CheckMethods(parts);
   }
@@ -104,18 +108,82 @@ export class DialogChecks {
    * Whether the endpoint answers checks with 481 although it knows the call. Such an endpoint gets no further checks.
    */
   deniesAll(leg: Leg): boolean {
-    return this.#accepted.get(leg) === 'none';
+    return this.#findings.get(leg)?.accepted === 'none';
   }
 
-  /** Asks within an answered call. A call that is gone is ended, or gets another server. */
-  ask(call: Call, index: LegIndex, question: Question): void {
-    const check = { ...question, call, index, leg: call.record.legs[index] };
-    this.#pace(check, check.priority ?? 'check', this.#send.bind(this, check));
+  lastCheck(leg: Leg, purpose: Purpose): LastCheck {
+    return this.#findings.get(leg)?.[purpose] ?? NONE;
+  }
+
+  /** Asks for a proof that is newer than now. A call that is gone is ended, or gets another server. */
+  ask(call: Call, index: LegIndex, purpose: Purpose, question: Question = {}): void {
+    const leg = call.record.legs[index];
+    const askedMs = this.#parts.runtime.wallMs();
+    const done = this.#open(leg, purpose, question.done);
+    this.#begin({ ...PURPOSES[purpose], ...question, askedMs, call, done, index, leg });
+  }
+
+  /**
+   * Whether an endpoint has been in its call since `sinceMs` of the wall clock, as far as it can tell. Without a proof or
+   * a check since then, it is asked, and the result is undefined until it has answered. This ends no call by itself.
+   */
+  isAliveSince(call: Call, index: LegIndex, sinceMs: number): boolean | undefined {
+    const leg = call.record.legs[index];
+    if (Math.max(leg.aliveMs, call.record.answeredMs) > sinceMs) return true;
+    const last = this.lastCheck(leg, 'move');
+    if (last.atMs >= sinceMs) return last.answer && last.answer !== 'gone' && last.answer !== 'silent';
+    const done = this.#open(leg, 'move');
+    const answered = (answer: Answer | undefined): void => {
+      if (answer === 'silent' && call.isFreeFor('refresh')) {
+        // The endpoint may only ignore checks. Its response to a re-INVITE is then the proof.
+        this.#confirmer?.(call, index, () => undefined);
+        new SilenceTimer(this.#parts.runtime, LIMIT_MS, done.bind(undefined, answer));
+      } else done(answer ?? 'silent');
+    };
+    this.probe(call, index, { isWanted: () => this.mayAsk(call, index), done: answered });
+    return undefined;
+  }
+
+  /**
+   * Asks with both methods when the pacer gives it a turn, even in a call that has just ended, and ends nothing.
+   * `through` is another pod from whose address to ask.
+   */
+  probe(call: Call, index: LegIndex, question: Required<Omit<Question, 'priority'>>, through?: string): void {
+    const { mesh, pacer, writer } = this.#parts;
+    const run = (): Turn => {
+      if (!question.isWanted()) return skip(question);
+      const isUp = call.phase.name === 'up' && mesh.mayAct(call.record.shard);
+      if (isUp && !writer.prepareCSeq(call, index)) return 'later';
+      this.crossCheck(call, index, { through, done: question.done });
+      return 'sent';
+    };
+    pacer.add({ priority: PURPOSES.move.priority, peers: peersOf(call.record, [index]), run });
   }
 
   /** Asks at once about any dialog, such as an early one, and ends nothing. */
   crossCheck(dialog: Dialog, index: LegIndex, question: CrossQuestion): void {
     new CrossCheck(this.#parts, dialog, index, question).start();
+  }
+
+  #findingsOf(leg: Leg): Findings {
+    const findings = this.#findings.get(leg) ?? {};
+    this.#findings.set(leg, findings);
+    return findings;
+  }
+
+  /** Notes that a check is open, and returns the function that notes its answer. A dropped check leaves no trace. */
+  #open(leg: Leg, purpose: Purpose, done?: Question['done']): (answer: Answer | undefined) => void {
+    const findings = this.#findingsOf(leg);
+    const former = findings[purpose] === OPEN ? undefined : findings[purpose];
+    findings[purpose] = OPEN;
+    return (answer) => {
+      findings[purpose] = answer ? { atMs: this.#parts.runtime.wallMs(), answer } : former;
+      done?.(answer);
+    };
+  }
+
+  #begin(check: Check): void {
+    this.#pace(check, check.priority, this.#send.bind(this, check));
   }
 
   #pace(check: Check, priority: PacedTask['priority'], send: () => Turn): void {
@@ -127,6 +195,8 @@ export class DialogChecks {
     const { owedAnswers, requests, writer } = this.#parts;
     const { call, index, leg } = check;
     if (check.isWanted?.() === false) return skip(check);
+    if (leg.aliveMs > check.askedMs) return skip(check, 'known');
+    if (check.isPrecaution === true && this.#mayDisturb(check)) return skip(check, 'cannotTell');
     if (index === 0 && owedAnswers.awaitsFirstAck(call)) return 'later';
     const method = this.#choose(check) ?? (check.isRoutine === true ? 'OPTIONS' : undefined);
     if (method === 'testing') return 'sent';
@@ -134,6 +204,14 @@ export class DialogChecks {
     if (!writer.prepareCSeq(call, index)) return 'later';
     requests.ping(call, index, { method }, this.#responded.bind(this, check, method));
     return 'sent';
+  }
+
+  #mayDisturb({ call, leg }: Check): boolean {
+    const { addresses, nextHops } = this.#parts;
+    // An endpoint without Allow may ignore the check. The timeout would then close its connection, which it may need.
+    return (
+      (leg.allow === '' && nextHops.isAwaited(leg)) || addresses.isOtherCall(leg.remoteTarget, call.record.id)
+    );
   }
 
   /**
@@ -144,7 +222,7 @@ export class DialogChecks {
     const { call, index, isKeepAlive, leg } = check;
     if (isKeepAlive === true) return 'OPTIONS';
     const method = this.#methodOf(check);
-    if (!method.learn(call, index, this.ask.bind(this, call, index, check))) return 'testing';
+    if (!method.learn(call, index, this.#begin.bind(this, check))) return 'testing';
     return method.name === 'INFO' && !allowedMethods(leg).includes('INFO') ? undefined : method.name;
   }
 
@@ -163,7 +241,7 @@ export class DialogChecks {
     } else if (status === 481) {
       this.#denied(check, method);
     } else if (isTelling && (isAccepted(method, status) || provesAlive(status))) {
-      if (isAccepted(method, status)) this.#accepted.set(leg, method);
+      if (isAccepted(method, status)) this.#findingsOf(leg).accepted = method;
       const { isUnconfirmed } = leg;
       noteInCall(call[EDIT].legs[index], this.#parts.runtime.wallMs());
       // The next owner would otherwise bill the call only until the failure that has left this leg unconfirmed.
@@ -176,7 +254,7 @@ export class DialogChecks {
 
   #denied(check: Check, method: PingMethod): void {
     const { avoidsOffers, call, index, leg } = check;
-    if (this.#accepted.get(leg) === method || this.#methodOf(check).isProven(method))
+    if (this.#findingsOf(leg).accepted === method || this.#methodOf(check).isProven(method))
       this.#parts.lateByes.wait(call, index, this.#end.bind(this, check));
     else if (avoidsOffers === true) check.done?.('cannotTell');
     else this.#pace(check, 'hangUp', this.#confirm.bind(this, check));
@@ -190,7 +268,7 @@ export class DialogChecks {
     const { call, ending, index, leg } = check;
     if (!call.isFreeFor('confirmation')) return 'later';
     const confirmed = (answer: Answer): void => {
-      if (answer === 'known') this.#accepted.set(leg, 'none');
+      if (answer === 'known') this.#findingsOf(leg).accepted = 'none';
       if (answer === 'silent' && check.isRoutine !== true)
         this.#parts.lateByes.wait(call, index, this.#end.bind(this, check));
       else check.done?.(answer);
@@ -221,7 +299,7 @@ function isCurrent({ call, index, leg }: Check): boolean {
   return call.phase.name === 'up' && call.record.legs[index] === leg;
 }
 
-function skip({ done }: Check, answer?: Answer): Turn {
+function skip({ done }: Question, answer?: Answer): Turn {
   done?.(answer);
   return 'needless';
 }

@@ -7,18 +7,12 @@ import type { MeshView } from '../../cluster/mesh-view.ts';
 import { nameOfRelay } from '../../media/relay-client.ts';
 import type { DatedOutcome, PeerOutcomes } from '../../calls/rehoming/peer-outcomes.ts';
 import {
-  callsIn,
-  DECIDING_CALLS,
-  failureIn,
-  faultText,
-  hasFailed,
-  nextCanaryMs,
-  RECENT_MS,
-  REMEMBERED_MS,
-  RESULT_WITHIN_MS,
   CANARY_CALLS,
-  type Fault,
+  DECIDING_CALLS,
+  faultText,
+  RESULT_WITHIN_MS,
 } from '../../calls/rehoming/peer-verdicts.ts';
+import { canaryProgress, stoppingFault } from '../brake/brake.ts';
 
 /** How long a passed canary lets the other calls of its peer move, in ms. */
 const PASSED_MS = 60_000;
@@ -42,7 +36,7 @@ export type RelayVerdict =
 
 type PeerVerdict = { readonly kind: 'go' | 'canary' | 'wait' } | (RelayVerdict & { kind: 'hold' });
 
-export interface RelayBrakeParts {
+export interface RelayCanariesParts {
   readonly config: ProxyConfig;
   readonly mesh: MeshView;
   readonly relayOutcomes: PeerOutcomes;
@@ -50,17 +44,16 @@ export interface RelayBrakeParts {
 }
 
 /**
- * The brake for emptying a relay: holds back the calls of peers that do not follow. The canary of a peer consists of
- * the first calls that any pod moves.
+ * Applies the brake to the emptying of a relay. The canary of a peer consists of the first calls that any pod moves.
  */
-export class RelayBrake {
-  readonly #parts: RelayBrakeParts;
+export class RelayCanaries {
+  readonly #parts: RelayCanariesParts;
   /** The cached verdicts, by peer and relay. They last until the next outcome or round. */
   readonly #verdicts = new Map<string, PeerVerdict>();
   #turnMs = 0;
   #wantedMs = -Infinity;
 
-  constructor(parts: RelayBrakeParts) {
+  constructor(parts: RelayCanariesParts) {
     this.#parts = parts;
     parts.relayOutcomes.listen(this.nextRound.bind(this));
   }
@@ -109,25 +102,15 @@ export class RelayBrake {
 function verdictIn(outcomes: readonly DatedOutcome[], relay: string, nowMs: number): PeerVerdict {
   // Missing audio may be the fault of one relay, or of its firewall.
   const all = outcomes.filter(({ outcome }) => outcome.result !== 'mute' || outcome.relay === relay);
-  const fault =
-    holdingFault(all, nowMs) ??
-    holdingFault(
-      all.filter(({ outcome }) => outcome.relay === relay),
-      nowMs,
-    );
+  const atRelay = all.filter(({ outcome }) => outcome.relay === relay);
+  const moves = { beganMs: nowMs, nowMs, isOptional: true };
+  const fault = stoppingFault(all, moves) ?? stoppingFault(atRelay, moves);
   if (fault) return { kind: 'hold', why: faultText(fault) };
-  const recent = all.filter(({ beganMs }) => beganMs > nowMs - PASSED_MS);
-  const certain = recent.map(({ outcome }) => outcome).filter(({ doubt }) => doubt === undefined);
-  const followed = certain.filter((outcome) => outcome.relay === relay && !hasFailed(outcome));
-  if (callsIn(followed) >= DECIDING_CALLS) return { kind: 'go' };
-  const open = recent
-    .filter(({ beganMs, outcome }) => outcome.doubt === 'checking' && beganMs > nowMs - RESULT_WITHIN_MS)
-    .map(({ outcome }) => outcome);
-  const isFull = open.length > 0 && callsIn([...open, ...certain.filter(hasFailed)]) >= CANARY_CALLS;
-  return { kind: isFull ? 'wait' : 'canary' };
-}
-
-function holdingFault(all: readonly DatedOutcome[], nowMs: number): Fault | undefined {
-  const fault = nowMs < nextCanaryMs(all, RECENT_MS) ? failureIn(all, nowMs - REMEMBERED_MS) : undefined;
-  return fault && fault.failed >= DECIDING_CALLS ? fault : undefined;
+  const isRecent = ({ beganMs, outcome }: DatedOutcome): boolean =>
+    nowMs - beganMs < (outcome.doubt === 'checking' ? RESULT_WITHIN_MS : PASSED_MS);
+  const progressIn = (some: readonly DatedOutcome[]): ReturnType<typeof canaryProgress> =>
+    canaryProgress(some.filter(isRecent).map(({ outcome }) => outcome));
+  if (progressIn(atRelay).followed >= DECIDING_CALLS) return { kind: 'go' };
+  const { failed, open } = progressIn(all);
+  return { kind: open > 0 && open + failed >= CANARY_CALLS ? 'wait' : 'canary' };
 }
