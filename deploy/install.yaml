@@ -343,6 +343,29 @@ spec:
                   default: false
                   nullable: true
                   type: boolean
+                ports:
+                  description: The ports of the pods that are not listeners. A cluster whose pods already have 7946, 7947 or 9090 with hostNetwork keeps that port until you set another. A change replaces the pods. It decides which sockets the pod binds.
+                  nullable: true
+                  type: object
+                  properties:
+                    mesh:
+                      description: "UDP and TCP port of the mesh. Default: 7946, or 7613 with hostNetwork. From 1024 to 65535."
+                      minimum: 1024
+                      maximum: 65535
+                      nullable: true
+                      type: integer
+                    control:
+                      description: "TCP port of the control API. Default: 7947, or 7614 with hostNetwork. From 1024 to 65535."
+                      minimum: 1024
+                      maximum: 65535
+                      nullable: true
+                      type: integer
+                    http:
+                      description: "TCP port for health, metrics and the commands. Default: 9090, or 8757 with hostNetwork. From 1024 to 65535."
+                      minimum: 1024
+                      maximum: 65535
+                      nullable: true
+                      type: integer
                 portStep:
                   description: "Lets pods share an address: pod CLUSTER-K adds K times this number to all of its ports. 0 if each pod has its own address. A change replaces the pods. It decides which sockets the pod binds. From 0 to 1000. Default: 0."
                   minimum: 0

@@ -16,6 +16,7 @@ import type {
   V1Volume,
 } from '@kubernetes/client-node';
 import type { Json, Resource } from '../schema/resources/object-type.ts';
+import { PROXY_CONTAINER } from '../schema/resources/pod-ports.ts';
 
 export type ContainerStatus = Json<V1ContainerStatus>;
 export type Volume = Json<V1Volume>;
@@ -41,8 +42,8 @@ export function microTime(ms: number): string {
   return new Date(ms).toISOString().replace('Z', '000Z');
 }
 
-/** Returns the container port with this name, or `fallback` if the pod has none. */
+/** Returns the proxy's port with this name, or `fallback` if it has none. */
 export function containerPort({ spec }: Pick<Pod, 'spec'>, name: string, fallback: number): number {
-  const ports = spec.containers.flatMap((container) => container.ports ?? []);
+  const { ports = [] } = spec.containers.find((each) => each.name === PROXY_CONTAINER) ?? {};
   return ports.find((port) => port.name === name)?.containerPort ?? fallback;
 }

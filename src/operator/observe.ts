@@ -11,7 +11,7 @@ import {
 } from '../schema/resources/dialog-shard.ts';
 import type { KubeObject, ObjectMeta } from '../schema/resources/object-type.ts';
 import { parsedSpec, parsedSpecInForce } from '../schema/resources/parsed-specs.ts';
-import { MESH_PORT, PORT_NAMES } from '../schema/resources/pod-ports.ts';
+import { MESH_PORT, PORT_NAMES, PROXY_CONTAINER } from '../schema/resources/pod-ports.ts';
 import type { Parsed } from '../schema/base/problem.ts';
 import {
   checkSipClusterChange,
@@ -46,6 +46,7 @@ import {
   type ObservedShard,
 } from '../reconcile/views/observed.ts';
 import { TAKEN_OUT } from '../reconcile/network/service-endpoints.ts';
+import { VERSION } from '../runtime/version.ts';
 import { NO_LINK, type LinkView } from './links/pod-link.ts';
 import { podTrouble, whyUnschedulable } from './pod-trouble.ts';
 import type { Watched } from './selected-watches.ts';
@@ -104,7 +105,7 @@ export function observe(
       return { ...observeNode(node), ...(renewedAtMs === undefined ? {} : { renewedAtMs }) };
     }),
     ...(objects.nodesHidden === undefined ? {} : { nodesHidden: objects.nodesHidden }),
-    operator,
+    operator: { ...operator, version: VERSION },
   });
 }
 
@@ -186,6 +187,7 @@ function observePod(pod: Pod, link: LinkView): ObservedPod {
   );
   return defined({
     metadata,
+    spec,
     nodeName: spec.nodeName ?? '',
     podIP,
     hostIP,
@@ -212,7 +214,8 @@ function observeProgress({
   const [scheduled, ready] = ['PodScheduled', 'Ready'].map((name) =>
     conditions?.find(({ type }) => type === name),
   );
-  const startedAt = containerStatuses?.[0]?.state?.running?.startedAt;
+  const startedAt = containerStatuses?.find(({ name }) => name === PROXY_CONTAINER)?.state?.running
+    ?.startedAt;
   return {
     ...(isTrue(scheduled) && { scheduledAtMs: timeOf(scheduled?.lastTransitionTime) }),
     ...(startedAt !== undefined && { runningSinceMs: timeOf(startedAt) }),

@@ -1,5 +1,7 @@
+import { groupBy } from '../common/group-by.ts';
 import type { ContainerStatus, Pod } from '../kube/objects.ts';
 import type { ObservedPod } from '../reconcile/views/observed.ts';
+import { PROXY_CONTAINER } from '../schema/resources/pod-ports.ts';
 
 /** The most characters of a message. A message of the scheduler may list all nodes. */
 const MAX_LENGTH = 300;
@@ -21,12 +23,36 @@ const TRANSIENT_REASONS: readonly string[] = ['ContainerCreating', 'PodInitializ
  * Why a pod does not run, as the scheduler or its kubelet reports it; undefined if they report nothing. The text does not change between
  * retries, because every change is written to a status.
  */
-export function podTrouble({ status }: Pod): string | undefined {
+export function podTrouble({ spec, status }: Pod): string | undefined {
   if (status === undefined) return undefined;
   if (status.phase === 'Failed') return failure(status);
   const scheduled = status.conditions?.find(({ type }) => type === 'PodScheduled');
-  if (scheduled?.status === 'False') return withMessage('it has no node', scheduled.message);
-  return status.containerStatuses?.map(containerTrouble).find((trouble) => trouble !== undefined);
+  if (scheduled?.status === 'False') {
+    const trouble = withMessage('it has no node', scheduled.message);
+    if (scheduled.message?.includes('free ports') !== true) return trouble;
+    return `${trouble.replace(/\.$/, '')}. It needs ${hostPortsOf(spec)} on its node: add a node, or ${movePorts(spec)}`;
+  }
+  return status.containerStatuses
+    ?.map((container) => containerTrouble(container, spec))
+    .find((trouble) => trouble !== undefined);
+}
+
+/** The ports that a pod takes on its node, such as `UDP 5060, 7613 and TCP 7613`. */
+function hostPortsOf({ containers, hostNetwork = false }: Pod['spec']): string {
+  const taken = containers
+    .flatMap(({ ports = [] }) => ports)
+    .filter(({ hostPort }) => hostNetwork || hostPort !== undefined);
+  return [...groupBy(taken, ({ protocol = 'TCP' }) => protocol)]
+    .map(
+      ([protocol, ports]) =>
+        `${protocol} ${ports.map((each) => each.hostPort ?? each.containerPort).join(', ')}`,
+    )
+    .join(' and ');
+}
+
+function movePorts({ hostNetwork }: Pod['spec']): string {
+  const settings = hostNetwork === true ? 'spec.ports or spec.listeners' : 'spec.listeners';
+  return `free the port that another program has, or choose another in ${settings}`;
 }
 
 /** What the filters NodePorts, NodeResourcesFit and InterPodAffinity of the scheduler say about a node on which other pods are in the way. */
@@ -43,12 +69,18 @@ function failure({ reason, message }: NonNullable<Pod['status']>): string | unde
   return reason === undefined ? undefined : withMessage(reason, message);
 }
 
-function containerTrouble({ ready, image, state, lastState }: ContainerStatus): string | undefined {
+function containerTrouble(
+  { name, ready, image, state, lastState }: ContainerStatus,
+  spec: Pod['spec'],
+): string | undefined {
   const { reason = '', message } = state?.waiting ?? {};
   const ofImage = imageTrouble(image, reason, message);
   if (ofImage !== undefined) return ofImage;
   const ended = state?.terminated ?? lastState?.terminated;
-  if (!ready && ended !== undefined) return endText(ended);
+  if (!ready && ended !== undefined)
+    return name === PROXY_CONTAINER
+      ? `its container ${endText(ended)}${bindHint(ended, spec)}`
+      : `its container ${name} ${endText(ended)}`;
   return reason === '' || TRANSIENT_REASONS.includes(reason) ? undefined : withMessage(reason, message);
 }
 
@@ -60,8 +92,14 @@ function imageTrouble(image: string, reason: string, message = ''): string | und
 
 function endText({ reason, exitCode }: { reason?: string; exitCode: number }): string {
   return reason === 'OOMKilled'
-    ? 'its container was killed because it reached its memory limit (OOMKilled)'
-    : `its container exited with code ${exitCode}`;
+    ? 'was killed because it reached its memory limit (OOMKilled)'
+    : `exited with code ${exitCode}`;
+}
+
+/** The scheduler does not know the ports of programs outside Kubernetes. A proxy that cannot bind a port exits with code 1. */
+function bindHint({ exitCode }: { exitCode: number }, spec: Pod['spec']): string {
+  if (exitCode !== 1 || spec.hostNetwork !== true) return '';
+  return `, as it does if it cannot bind ${hostPortsOf(spec)} on its node: see kubectl logs, and ${movePorts(spec)}`;
 }
 
 function withMessage(what: string, why: string | undefined): string {

@@ -9,6 +9,7 @@ import { isStandIn } from './pods/outdated-pods.ts';
 import { standInSpec } from './pods/rollout-trial.ts';
 import { foreignObjects } from './views/foreign-objects.ts';
 import { networkSteps } from './network/network.ts';
+import { withPortsInUse } from './network/ports-in-use.ts';
 import { compareText } from '../common/order.ts';
 import { ownedMetadata } from './owner.ts';
 import { clusterSubject, eventStep, type Step } from './step.ts';
@@ -34,7 +35,7 @@ function configMapSteps(world: World): Step[] {
 function startSpec(world: World): StartSpec {
   const config = world.observed.cluster.configMap?.data[SHARED_CONFIG];
   const listeners = withFormerNames(withListenerContacts(world), config);
-  return { ...world.spec, listeners, targets: targetsAtStart(world) };
+  return { ...withPortsInUse(world.spec, world.observed), listeners, targets: targetsAtStart(world) };
 }
 
 /**

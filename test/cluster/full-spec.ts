@@ -60,6 +60,7 @@ export function fullSpec(cluster = 'c'): Record<string, unknown> {
     },
     nodeSelector: { tier: 'edge' },
     hostNetwork: false,
+    ports: { mesh: 7946, control: 7947, http: 9090 },
     portStep: 10,
     listeners: [
       {

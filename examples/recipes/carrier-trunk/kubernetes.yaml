@@ -7,9 +7,9 @@ metadata:
 spec:
   image: registry.example/rehome:0.9.0
   replicas: 3
-  hostNetwork: true
   listeners:
     - name: outside
+      hostPort: true
       advertise: { from: NodeExternalIP }
     - name: inside
       port: 5070

@@ -4,10 +4,9 @@ kind: SipCluster
 metadata: { name: edge, namespace: telephony }
 spec:
   image: registry.example/rehome:0.9.0
-  hostNetwork: true
   listeners:
-    - { name: outside, port: 5060, advertise: { from: NodeExternalIP } }
-    - { name: inside, port: 5070, sources: [10.0.0.0/8], contact: Service, dialing: { country: US } }
+    - { name: outside, port: 5060, hostPort: true, advertise: { from: NodeExternalIP } }
+    - { name: inside, port: 5070, contact: Service, dialing: { country: US } }
   routes:
     - { from: outside, match: { requestUri: '+13125550*' }, to: servers, via: inside } # your numbers
     - { from: inside, to: trunk, via: outside }

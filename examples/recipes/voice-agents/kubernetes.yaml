@@ -4,9 +4,8 @@ kind: SipCluster
 metadata: { name: voice }
 spec:
   image: registry.example/rehome:0.9.0
-  hostNetwork: true
   listeners:
-    - { name: outside, port: 5060, advertise: { from: NodeExternalIP } }
+    - { name: outside, port: 5060, hostPort: true, advertise: { from: NodeExternalIP } }
     - { name: inside, port: 5070, transports: [UDP, TCP], contact: Service, contactTransports: [UDP, TCP] }
   routes:
     - { from: outside, to: servers, via: inside }

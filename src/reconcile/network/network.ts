@@ -1,13 +1,14 @@
 import type { V1NetworkPolicy, V1NetworkPolicyPort } from '@kubernetes/client-node';
 import { ANNOTATIONS, LABELS } from '../../schema/resources/annotations.ts';
 import type { KubeObject, ObjectMeta, Resource } from '../../schema/resources/object-type.ts';
+import { ownPorts } from '../../schema/resources/pod-ports.ts';
 import type { SipClusterSpec } from '../../schema/resources/sip-cluster.ts';
 import { isPlainObject } from '../../common/plain-object.ts';
 import { without } from '../../common/without.ts';
 import { digest } from '../digest.ts';
 import { formerPolicyPorts } from './former-ports.ts';
 import { ownedMetadata } from '../owner.ts';
-import { CONTROL, HTTP, MESH_PORTS, portOfPods, sipPorts, type PodPort } from './pod-ports.ts';
+import { podPorts, sipPorts, type PodPort } from './pod-ports.ts';
 import { podsOf, unwantedServices, wantedServices, type Service } from './services.ts';
 import type { Step } from '../step.ts';
 import type { World } from '../views/world.ts';
@@ -25,8 +26,10 @@ export function networkPolicy(
   former: readonly V1NetworkPolicyPort[] = [],
 ): NetworkPolicy {
   const { httpFrom, meshFrom = [] } = spec.networkPolicy;
+  const { mesh, control, http } = podPorts(ownPorts(spec));
+  // Ports are named, because their numbers differ between the pods with a `portStep`, and while a rollout changes them.
   const ports = (all: readonly PodPort[]): V1NetworkPolicyPort[] =>
-    all.map((each) => ({ protocol: each.protocol, port: portOfPods(spec, each) }));
+    all.map(({ name, protocol }) => ({ protocol, port: name }));
   const pods = { podSelector: { matchLabels: podsOf(cluster) } };
   // With sites and without `meshFrom`, the mesh is open to all: only the user knows the addresses of the other sites.
   const isMeshOpen = spec.sites !== undefined && meshFrom.length === 0;
@@ -44,9 +47,9 @@ export function networkPolicy(
       policyTypes: ['Ingress'],
       ingress: [
         { ports: [...ports(sipPorts(spec.listeners)), ...former] },
-        { ...(httpFrom.length > 0 && { from: [...httpFrom] }), ports: ports([HTTP]) },
-        { ...(!isMeshOpen && { from: [pods, operator, ...meshFrom] }), ports: ports(MESH_PORTS) },
-        { from: [operator], ports: ports([CONTROL]) },
+        { ...(httpFrom.length > 0 && { from: [...httpFrom] }), ports: ports(http) },
+        { ...(!isMeshOpen && { from: [pods, operator, ...meshFrom] }), ports: ports(mesh) },
+        { from: [operator], ports: ports(control) },
       ],
     },
   };

@@ -1,10 +1,9 @@
 import type { V1ContainerPort } from '@kubernetes/client-node';
 import {
-  CONTROL_PORT,
-  HTTP_PORT,
   MAX_PORT_NAME_LENGTH,
-  MESH_PORT,
+  ownPorts,
   PORT_NAMES,
+  type OwnPorts,
 } from '../../schema/resources/pod-ports.ts';
 import type { ClusterListener, SipClusterSpec } from '../../schema/resources/sip-cluster.ts';
 import { socketProtocol } from '../../common/transport.ts';
@@ -35,20 +34,23 @@ export function sipPorts(listeners: readonly ClusterListener[]): PodPort[] {
   );
 }
 
-/** Ports of the mesh. */
-export const MESH_PORTS: readonly PodPort[] = [
-  { name: PORT_NAMES.mesh, port: MESH_PORT, protocol: 'TCP' },
-  { name: PROBES, port: MESH_PORT, protocol: 'UDP' },
-];
-
-/** Port of the control API, and port for health, metrics and debug pages. */
-export const CONTROL: PodPort = { name: PORT_NAMES.control, port: CONTROL_PORT, protocol: 'TCP' };
-export const HTTP: PodPort = { name: PORT_NAMES.http, port: HTTP_PORT, protocol: 'TCP' };
+/** The ports of the mesh, of the control API, and for health, metrics and debug pages. */
+export function podPorts({ mesh, control, http }: OwnPorts): Record<keyof OwnPorts, PodPort[]> {
+  return {
+    mesh: [
+      { name: PORT_NAMES.mesh, port: mesh, protocol: 'TCP' },
+      { name: PROBES, port: mesh, protocol: 'UDP' },
+    ],
+    control: [{ name: PORT_NAMES.control, port: control, protocol: 'TCP' }],
+    http: [{ name: PORT_NAMES.http, port: http, protocol: 'TCP' }],
+  };
+}
 
 /** Ports of the container; `offset` is added to each of them. */
-export function containerPorts({ listeners, sites }: SipClusterSpec, offset: number): V1ContainerPort[] {
+export function containerPorts(spec: SipClusterSpec, offset: number): V1ContainerPort[] {
+  const { listeners, sites } = spec;
+  const { mesh, control, http } = podPorts(ownPorts(spec));
   const ofNode = new Set(listeners.filter(({ hostPort }) => hostPort).map(({ port }) => port));
-  const isMeshOnNode = sites?.meshAddress?.from === 'HostIP';
   const opened = ({ name, port, protocol }: PodPort, isOnNode: boolean): V1ContainerPort => ({
     name,
     containerPort: port + offset,
@@ -57,20 +59,9 @@ export function containerPorts({ listeners, sites }: SipClusterSpec, offset: num
   });
   return [
     ...sipPorts(listeners).map((each) => opened(each, ofNode.has(each.port))),
-    ...[...MESH_PORTS, CONTROL, HTTP].map((each) => opened(each, isMeshOnNode && each.port === MESH_PORT)),
+    ...mesh.map((each) => opened(each, sites?.meshAddress?.from === 'HostIP')),
+    ...[...control, ...http].map((each) => opened(each, false)),
   ];
-}
-
-/**
- * How policies refer to a port: by number, or by name if the numbers can differ between the pods. With a `portStep` all
- * ports differ, and the ports of listeners also differ while a rollout changes them.
- */
-export function portOfPods(
-  { portStep }: Pick<SipClusterSpec, 'portStep'>,
-  { name, port }: PodPort,
-): number | string {
-  const isFixed = [...MESH_PORTS, CONTROL, HTTP].some((each) => each.name === name);
-  return portStep === 0 && isFixed ? port : name;
 }
 
 /** `<listener>-udp`, or a hash if that is not a valid name. */

@@ -1,10 +1,12 @@
 import type { V1Service, V1ServiceSpec } from '@kubernetes/client-node';
 import { ANNOTATIONS, LABELS } from '../../schema/resources/annotations.ts';
 import type { Json, KubeObject, ObjectMeta, Resource } from '../../schema/resources/object-type.ts';
+import { ownPorts, type OwnPorts } from '../../schema/resources/pod-ports.ts';
 import { HEADLESS_SERVICES, type ServiceSettings } from '../../schema/resources/service-schema.ts';
 import { formerPorts, targetPortOf } from './former-ports.ts';
 import { isOwnedBy, ownedMetadata } from '../owner.ts';
-import { CONTROL, MESH_PORTS, sipPorts } from './pod-ports.ts';
+import { podPorts, sipPorts } from './pod-ports.ts';
+import { withPortsInUse } from './ports-in-use.ts';
 import type { World } from '../views/world.ts';
 
 /** A Service of Kubernetes. */
@@ -21,7 +23,7 @@ export function wantedServices(world: World): Service[] {
   const entry = (name: string, settings: ServiceSettings): Service =>
     sipService(world, name, settings, { type: settings.type, ...externalFields(settings) });
   return [
-    meshService(world.observed.cluster.metadata),
+    meshService(world.observed.cluster.metadata, ownPorts(withPortsInUse(spec, world.observed))),
     ...(spec.service.enabled ? [entry(cluster, spec.service)] : []),
     ...(spec.services ?? []).map((each) => entry(`${cluster}-${each.name}`, each)),
     ...dnsServices(world),
@@ -48,7 +50,8 @@ export function podsOf({ name }: ObjectMeta): Record<string, string> {
 }
 
 /** Headless Service with all pods of a cluster. It includes unready ones, because pods must find each other before they are ready. */
-export function meshService(cluster: ObjectMeta): Service {
+export function meshService(cluster: ObjectMeta, own: OwnPorts): Service {
+  const { mesh, control } = podPorts(own);
   return {
     apiVersion: 'v1',
     kind: 'Service',
@@ -57,7 +60,7 @@ export function meshService(cluster: ObjectMeta): Service {
       clusterIP: 'None',
       publishNotReadyAddresses: true,
       selector: podsOf(cluster),
-      ports: [...MESH_PORTS, CONTROL].map((port) => ({ ...port, targetPort: port.name })),
+      ports: [...mesh, ...control].map((port) => ({ ...port, targetPort: port.name })),
     },
   };
 }

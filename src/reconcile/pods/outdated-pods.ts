@@ -5,6 +5,8 @@ import type { Observed } from '../views/observed.ts';
 import { STAND_IN } from '../config/config-map.ts';
 import { settingsOfPods } from '../config/pod-settings.ts';
 import { peerPorts } from '../network/peer-ports.ts';
+import { withPortsInUse } from '../network/ports-in-use.ts';
+import { lacksPartOf } from './missing-parts.ts';
 import { podObject } from './pod-template.ts';
 import type { PodView } from '../views/pod-view.ts';
 import { restartHash } from './restart-hash.ts';
@@ -34,6 +36,19 @@ export function needsReplacement(pod: PodView, spec: SipClusterSpec): boolean {
   return !hasStartedWith(pod, spec) && hasFixedSettings(pod, spec);
 }
 
+/**
+ * Whether an operator of another release has created a pod without something that this one would give it. That happens when the
+ * operator and the cluster are upgraded at once. This release's own pods are exempt, or a webhook that removes a field would
+ * cause an endless rollout.
+ */
+export function isIncomplete(pod: PodView, spec: SipClusterSpec, observed: Observed): boolean {
+  const { metadata, spec: given } = pod.object;
+  const creator = metadata.annotations?.[ANNOTATIONS.operatorVersion.key];
+  if (given === undefined || creator === observed.operator.version) return false;
+  const wanted = newPod({ observed, pods: [], spec }, pod.name);
+  return lacksPartOf(wanted.spec, given) || lacksPartOf(wanted.metadata.labels, metadata.labels);
+}
+
 /** Whether a pod was created from the last good spec while a rollout was halted. It has a config of its own for as long as it lives. */
 export function isStandIn({ object }: PodView): boolean {
   return object.metadata.annotations?.[ANNOTATIONS.restartHash.key]?.startsWith(STAND_IN) === true;
@@ -56,13 +71,21 @@ export function newPod(
   { avoided = [], asStandIn = false }: PodOptions = {},
 ): ReturnType<typeof podObject> {
   const { metadata } = observed.cluster;
+  const { version } = observed.operator;
   const configPrefix = asStandIn ? STAND_IN : '';
-  const owner = { metadata, spec, pods, templateHash: templateLabel(pods, spec), configPrefix };
+  const owner = {
+    metadata,
+    spec: withPortsInUse(spec, observed),
+    pods,
+    templateHash: templateLabel(pods, spec),
+    configPrefix,
+  };
   const pod = podObject({ ...owner, peerPorts: peerPorts(spec, observed, name) }, name, avoided);
   const annotations = {
     ...pod.metadata.annotations,
     [ANNOTATIONS.restartHash.key]: configPrefix + restartHash(spec),
     [ANNOTATIONS.settingsHash.key]: templateHash(spec),
+    ...(version !== undefined && { [ANNOTATIONS.operatorVersion.key]: version }),
   };
   return { ...pod, metadata: { ...pod.metadata, annotations } };
 }

@@ -1,7 +1,8 @@
+import type { V1PodSpec } from '@kubernetes/client-node';
 import { controlReportSchema, type ControlReport } from '../../schema/reports/control.ts';
 import type { DialogShardSpec, DialogShardStatus } from '../../schema/resources/dialog-shard.ts';
 import type { DesiredTable } from '../../schema/routing/number-settings.ts';
-import type { KubeObject, ObjectMeta } from '../../schema/resources/object-type.ts';
+import type { Json, KubeObject, ObjectMeta } from '../../schema/resources/object-type.ts';
 import type { Problem } from '../../schema/base/problem.ts';
 import type { MeshKey } from '../../schema/config/proxy-config.ts';
 import type { SipClusterSpec, SipClusterStatus } from '../../schema/resources/sip-cluster.ts';
@@ -88,6 +89,8 @@ export interface ObservedShard {
 
 export interface ObservedPod {
   metadata: ObjectMeta;
+  /** Its spec, as the API server has stored it. */
+  spec?: Json<V1PodSpec>;
   nodeName: string;
   podIP: string;
   /** Internal address of its node, once its kubelet has reported it. */
@@ -171,6 +174,8 @@ export interface ObservedEndpoint {
 }
 
 export interface ObservedOperator {
+  /** Its release. */
+  version?: string;
   /** Namespace of its pods. */
   namespace: string;
   /** Public keys by which pods recognise it, in the form of a key file. */

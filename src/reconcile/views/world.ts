@@ -3,7 +3,7 @@ import { problemsInForce, specText } from '../../schema/resources/parsed-specs.t
 import type { ClusterPodStatus, SipClusterSpec } from '../../schema/resources/sip-cluster.ts';
 import type { Observed, ObservedCluster, ObservedNode, ObservedShard } from './observed.ts';
 import { lastGoodSpec, type WrittenSpec } from '../pods/last-good.ts';
-import { needsReplacement } from '../pods/outdated-pods.ts';
+import { isIncomplete, needsReplacement } from '../pods/outdated-pods.ts';
 import type { PlanClock } from '../plan-clock.ts';
 import { viewPods, type PodView } from './pod-view.ts';
 import { viewShards, type ShardView } from './shard-view.ts';
@@ -56,7 +56,9 @@ export function viewWorld(observed: Observed, inForce: SpecInForce, clock: PlanC
     prefix: namePrefix(cluster, inForce.spec),
     ...inForce,
     pods,
-    outdated: new Set(pods.filter((pod) => needsReplacement(pod, inForce.spec))),
+    outdated: new Set(
+      pods.filter((pod) => needsReplacement(pod, inForce.spec) || isIncomplete(pod, inForce.spec, observed)),
+    ),
     lastGood: lastGoodSpec(observed.cluster, inForce.spec, pods),
     uncorrected: uncorrectedIn(observed),
     shards: viewShards(shards, pods, sites?.self),

@@ -359,7 +359,7 @@ export const PROBLEM_KINDS = {
   OperatorSilent: {
     severity: 'warning',
     cost: 'Failover works, but no pod is replaced, no change is applied, and the status of the SipCluster is old.',
-    action: "Check the operator's pods, and that they reach port 7947.",
+    action: "Check the operator's pods, and that they reach the pods' control port.",
     afterMs: 30_000,
   },
 } as const satisfies Record<string, KindOfProblem>;

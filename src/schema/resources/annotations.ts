@@ -100,6 +100,14 @@ export const ANNOTATIONS = {
     meaning:
       'Hash of the fields that replace pods, as they were when the pod was created. Pods with an old one are replaced.',
   },
+  operatorVersion: {
+    key: 'sip.rehome.dev/operator-version',
+    on: 'Pod',
+    by: 'operator',
+    value: 'release',
+    meaning:
+      'The operator that has created the pod. An operator of another release replaces the pod if it lacks something that a new pod would get.',
+  },
   settingsHash: {
     key: 'sip.rehome.dev/settings-hash',
     on: 'Pod',

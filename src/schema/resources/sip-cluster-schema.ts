@@ -7,12 +7,13 @@ import { clusterListenerAccounts } from '../config/account-settings.ts';
 import { clusterCdr } from '../config/cdr-settings.ts';
 import { dialing } from '../routing/dialing-settings.ts';
 import { clusterSites } from './cluster-sites.ts';
+import { MAX_PORT } from '../../common/host-port.ts';
 import { dns } from './dns-schema.ts';
 import { duration } from '../base/duration-schema.ts';
 import { failoverFields, replicationFields } from '../config/failover-settings.ts';
 import { hostnameTemplate } from './hostname-template.ts';
 import { BINDS_SOCKET, KNOWN_TO_ENDPOINTS } from '../base/restart-reasons.ts';
-import { MAX_PORT_NAME_LENGTH } from './pod-ports.ts';
+import { HOST_NETWORK_PORTS, MAX_PORT_NAME_LENGTH, USUAL_PORTS, type OwnPorts } from './pod-ports.ts';
 import { kubernetesObject, podTemplate } from './pod-template-schema.ts';
 import { clusterRoute } from '../routing/route-settings.ts';
 import { Invalid, list, MAX_ENTRIES, object, quoted, record, value } from '../base/schema.ts';
@@ -224,6 +225,14 @@ const target = object({
   },
 });
 
+function ownPort(
+  name: keyof OwnPorts,
+  what: string,
+): { schema: Schema<number>; doc: string; optional: true } {
+  const doc = `${what} Default: ${USUAL_PORTS[name]}, or ${HOST_NETWORK_PORTS[name]} with hostNetwork.`;
+  return { schema: integer(1024, MAX_PORT), doc, optional: true };
+}
+
 /** The schema of `spec` of a SipCluster. */
 export const sipClusterSchema = object({
   replicas: {
@@ -254,6 +263,16 @@ export const sipClusterSchema = object({
     doc: 'Whether the pods use the network and the address of their node. A node then has room for one pod, or for several with a portStep, and a NetworkPolicy has no effect.',
     restart: IN_TEMPLATE,
     default: false,
+  },
+  ports: {
+    schema: object({
+      mesh: ownPort('mesh', 'UDP and TCP port of the mesh.'),
+      control: ownPort('control', 'TCP port of the control API.'),
+      http: ownPort('http', 'TCP port for health, metrics and the commands.'),
+    }),
+    doc: 'The ports of the pods that are not listeners. A cluster whose pods already have 7946, 7947 or 9090 with hostNetwork keeps that port until you set another.',
+    restart: BINDS_SOCKET,
+    optional: true,
   },
   portStep: {
     schema: integer(0, 1000),

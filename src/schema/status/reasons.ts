@@ -141,7 +141,7 @@ export const CONDITION_REASONS = {
   NoPodReady: { meaning: 'No pod accepts new calls.', action: 'See the conditions Ready and Quorum.' },
   PodsSilent: {
     meaning: 'Kubernetes has ready pods, but none of them answers the operator.',
-    action: 'Check their nodes, and the connection from the operator to port 7947.',
+    action: 'Check their nodes, and the connection from the operator to their control port.',
   },
   ShardsUnowned: {
     meaning: 'Shards have no working owner.',

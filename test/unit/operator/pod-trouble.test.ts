@@ -101,3 +101,31 @@ test.each([
   };
   expect(whyUnschedulable(pod)).toBe(expected);
 });
+
+describe('the reason of a pod with ports on its node', () => {
+  const ports = [
+    { containerPort: 5060, hostPort: 5060, protocol: 'UDP' },
+    { containerPort: 7613, protocol: 'UDP' },
+    { containerPort: 8757, protocol: 'TCP' },
+  ];
+  const troubleWith = (hostNetwork, status) =>
+    podTrouble({ spec: { hostNetwork, containers: [{ name: 'proxy', ports }] }, status });
+  const pending = (message) => ({ conditions: [{ type: 'PodScheduled', status: 'False', message }] });
+  const exited = (name, exitCode) => ({ containerStatuses: [{ name, state: { terminated: { exitCode } } }] });
+
+  test('names them with a remedy if no node has them free', () => {
+    const status = pending("3 node(s) didn't have free ports.");
+    expect(troubleWith(true, status)).toMatch(
+      /ports\. It needs UDP 5060, 7613 and TCP 8757 on .*spec\.ports/,
+    );
+    expect(troubleWith(false, status)).toMatch(/It needs UDP 5060 on its node.* in spec\.listeners$/);
+    expect(troubleWith(true, pending('Insufficient cpu'))).toBe('it has no node: Insufficient cpu');
+  });
+
+  test('names them with a remedy if the proxy may have failed to bind one', () => {
+    expect(troubleWith(true, exited('proxy', 1))).toMatch(/bind UDP 5060, 7613 and TCP 8757 .*spec\.ports/);
+    expect(troubleWith(false, exited('proxy', 1))).toBe('its container exited with code 1');
+    expect(troubleWith(true, exited('proxy', 2))).toBe('its container exited with code 2');
+    expect(troubleWith(true, exited('agent', 1))).toBe('its container agent exited with code 1');
+  });
+});

@@ -52,3 +52,15 @@ test.each(SPECS)('the SipCluster of %s rolls out on three nodes', (_, spec) => {
   expect(cluster.pods.filter(({ metadata }) => before.includes(metadata.uid))).toEqual([]);
   expect(cluster.status).toMatchObject({ phase: 'Ready', readyReplicas: cluster.spec.replicas });
 });
+
+// Nodes masquerade what a pod sends to another node, so a proxy with `hostNetwork` would not know a server by its address.
+test.each(SPECS)(
+  'the SipCluster of %s knows servers inside the cluster by their own addresses',
+  (_, spec) => {
+    const { hostNetwork = false, listeners, targets = [] } = spec;
+    const hasServers = targets.some(({ mediaRelays, service }) => service && !mediaRelays);
+    const inside = listeners.filter(({ contact, trusted }) => contact === 'Service' && trusted !== false);
+    expect(hasServers && hostNetwork).toBe(false);
+    expect(hasServers ? inside.flatMap(({ sources = [] }) => sources) : []).toEqual([]);
+  },
+);

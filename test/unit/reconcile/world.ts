@@ -18,6 +18,7 @@ export const TICK_MS = 1000;
 export class SimulatedCluster extends SimObjects {
   nowMs = 1_800_000_000_000;
   nodesHidden: string | undefined;
+  operatorVersion: string | undefined;
   readonly pods: SimPod[] = [];
   readonly #mesh = new SimMesh(this);
   readonly ownership = this.#mesh.ownership;
@@ -151,6 +152,7 @@ export class SimulatedCluster extends SimObjects {
       pods: this.pods.map((pod) => this.#observedPod(pod)),
       ...this.#observedNodes(),
       operator: {
+        version: this.operatorVersion,
         namespace: 'rehome-system',
         controlKeys: [],
         member: 'operator.cluster-uid',
@@ -169,6 +171,7 @@ export class SimulatedCluster extends SimObjects {
   #observedPod(pod: SimPod): ObservedPod {
     return {
       metadata: pod.metadata,
+      spec: pod.manifest.spec,
       nodeName: pod.node,
       podIP: pod.ip,
       ended: false,

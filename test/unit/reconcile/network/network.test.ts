@@ -197,7 +197,7 @@ describe('the NetworkPolicy of a cluster', () => {
     const policy = objectOf(started({ networkPolicy: { httpFrom } }), 'NetworkPolicy', 'edge');
     expect(policy?.spec['ingress']).toContainEqual({
       from: httpFrom,
-      ports: [{ protocol: 'TCP', port: 9090 }],
+      ports: [{ protocol: 'TCP', port: 'http' }],
     });
   });
 
@@ -213,15 +213,15 @@ describe('the NetworkPolicy of a cluster', () => {
       policyTypes: ['Ingress'],
       ingress: [
         { ports: [{ protocol: 'UDP', port: 'public-udp' }] },
-        { ports: [{ protocol: 'TCP', port: 9090 }] },
+        { ports: [{ protocol: 'TCP', port: 'http' }] },
         {
           from: [pods, operator],
           ports: [
-            { protocol: 'TCP', port: 7946 },
-            { protocol: 'UDP', port: 7946 },
+            { protocol: 'TCP', port: 'mesh' },
+            { protocol: 'UDP', port: 'mesh-probes' },
           ],
         },
-        { from: [operator], ports: [{ protocol: 'TCP', port: 7947 }] },
+        { from: [operator], ports: [{ protocol: 'TCP', port: 'control' }] },
       ],
     });
   });
