@@ -1,4 +1,5 @@
 import type { Registry } from 'prom-client';
+import { registerProcessMetrics } from '../../src/runtime/process-metrics.ts';
 import { OperatorMetrics } from '../../src/operator/metrics.ts';
 import { ProxyMetrics } from '../../src/proxy/base/metrics.ts';
 import { markdownTable } from './markdown.ts';
@@ -23,6 +24,7 @@ export async function metricsPage(): Promise<string> {
 }
 
 async function tableOf(registry: Registry): Promise<string> {
+  registerProcessMetrics(registry);
   const labels = new Map(
     (registry.getMetricsAsArray() as unknown as { name: string; labelNames?: string[] }[]).map(
       ({ name, labelNames = [] }) => [name, labelNames],

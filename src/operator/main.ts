@@ -1,5 +1,6 @@
 import { randomBytes, randomInt } from 'node:crypto';
 import { setTimeout } from 'node:timers/promises';
+import { registerProcessMetrics } from '../runtime/process-metrics.ts';
 import { endServer, listenAt } from '../runtime/listen.ts';
 import type { KubeObject } from '../schema/resources/object-type.ts';
 import { API_VERSION } from '../schema/resources/sip-cluster.ts';
@@ -40,6 +41,7 @@ export async function runOperator(options: OperatorOptions): Promise<void> {
   const log = newLogger(options.logLevel, { operator: identity });
   keepRunning(log);
   const metrics = new OperatorMetrics();
+  registerProcessMetrics(metrics.registry);
   reportOutput(log, metrics);
   const operator = newOperator(options, access, identity, { log, metrics });
   const health = healthServer(operator, metrics);

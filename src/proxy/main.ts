@@ -3,6 +3,7 @@
 
 import { dirname, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { registerProcessMetrics } from '../runtime/process-metrics.ts';
 import { maskSecrets } from '../dialog/privacy/mask-secrets.ts';
 import { AtomicFile } from '../mesh/node/atomic-file.ts';
 import { CallFile } from '../mesh/node/call-file.ts';
@@ -109,6 +110,7 @@ export async function runProxy(written: ProxyConfig, file: ConfigFile): Promise<
     built.hep.sendCdr(cdr);
   });
   keepRunning(runtime);
+  registerProcessMetrics(runtime.metrics.registry);
   reportOutput(log, runtime.metrics);
   const built = await build(written, file, runtime);
   const { admin, assignment, control, feed, keys, node, pod, transports, voterFile } = built;

@@ -1,5 +1,4 @@
 import { Counter, Gauge, Histogram, Registry } from 'prom-client';
-import { registerProcessMetrics } from './process-metrics.ts';
 
 /** Known values of each label. */
 type LabelValues<L extends string> = Readonly<Record<L, readonly string[]>>;
@@ -8,10 +7,6 @@ type LabelValues<L extends string> = Readonly<Record<L, readonly string[]>>;
 export abstract class MetricSet {
   readonly registry: Registry = new Registry();
   readonly #samplers: (() => void)[] = [];
-
-  constructor() {
-    registerProcessMetrics(this.registry);
-  }
 
   /** Calls `sample` before each scrape, so that it can set gauges. */
   onScrape(sample: () => void): void {

@@ -75,6 +75,8 @@ describe('the bundle in the image', () => {
     for await (const text of child.stdout.setEncoding('utf8')) if (String(text).includes('"started"')) break;
     const metrics = await (await fetch(`http://${HOST}:9090/metrics`)).text();
     child.kill();
+    expect(metrics).toMatch(/^rehome_build_info\{version="\d+\.\d+\.\d+.*"\} 1$/m);
+    expect(metrics).not.toContain('nodejs_eventloop');
     expect(metrics).toMatch(/^process_cpu_seconds_total /m);
     expect(metrics).toMatch(/^nodejs_heap_size_used_bytes /m);
     expect(metrics).toMatch(/^rehome_dialogs\{/m);

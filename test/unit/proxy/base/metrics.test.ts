@@ -40,17 +40,6 @@ describe('proxy metrics', () => {
     expect(lines).toContain('rehome_legs_rehomed_total{result="home",cause="handover"} 1');
   });
 
-  it('include the version, and those of the process and of Node that need no timer', async () => {
-    const text = await new ProxyMetrics().text();
-    expect(text).toMatch(/^rehome_build_info\{version="\d+\.\d+\.\d+.*"\} 1$/m);
-    for (const name of [
-      'process_cpu_seconds_total',
-      'process_resident_memory_bytes',
-      'nodejs_heap_size_used_bytes',
-    ])
-      expect(text).toMatch(new RegExp(`^${name} \\d`, 'm'));
-  });
-
   it('are sampled at each scrape, in a registry of their own', async () => {
     const metrics = new ProxyMetrics();
     let samples = 0;
