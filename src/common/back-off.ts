@@ -1,6 +1,11 @@
 const FIRST_DELAY_MS = 20;
 
-/** Exponential back-off: doubles the delay with each attempt, and shortens it at random by up to a half. */
+/** Exponential back-off: `firstMs`, doubled for each of the earlier attempts, but at most `limitMs`. */
+export function backOffMs(firstMs: number, earlier: number, limitMs: number = Infinity): number {
+  return Math.min(limitMs, firstMs * 2 ** earlier);
+}
+
+/** Exponential back-off that counts its attempts, and shortens each delay at random by up to a half. */
 export class BackOff {
   readonly #random: () => number;
   #delayMs = FIRST_DELAY_MS;

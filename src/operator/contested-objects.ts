@@ -1,3 +1,4 @@
+import { backOffMs } from '../common/back-off.ts';
 import { digest } from '../reconcile/digest.ts';
 import { earliest, type Step, type StepOf } from '../reconcile/step.ts';
 import type { FailedStep } from './steps/perform.ts';
@@ -76,9 +77,7 @@ export class ContestedObjects {
 
 /** When the back-off after a write ends. The first repetition needs no pause. */
 function pauseEndMs({ atMs, repetitions }: Write): number {
-  return repetitions === 0
-    ? atMs
-    : atMs + Math.min(FIRST_PAUSE_MS * 2 ** (repetitions - 1), LONGEST_PAUSE_MS);
+  return repetitions === 0 ? atMs : atMs + backOffMs(FIRST_PAUSE_MS, repetitions - 1, LONGEST_PAUSE_MS);
 }
 
 function isForgotten({ atMs }: Write, nowMs: number): boolean {

@@ -1,3 +1,4 @@
+import { backOffMs } from '../common/back-off.ts';
 import { KubeError, type KubeErrorReason } from '../kube/api.ts';
 import { isOverQuota } from '../reconcile/pods/quota.ts';
 import type { Step } from '../reconcile/step.ts';
@@ -27,7 +28,7 @@ interface RejectedPod {
 export class RejectedPods {
   #heldUntilMs = 0;
   #backOffUntilMs = 0;
-  #pauseMs = 0;
+  #pauses = 0;
   #generation = 0;
   #rejected: RejectedPod[] = [];
 
@@ -55,10 +56,7 @@ export class RejectedPods {
     }
     this.#rejected = refused;
     const isDue = nowMs >= this.#backOffUntilMs;
-    if (isDue) {
-      this.#pauseMs = Math.min(Math.max(FIRST_PAUSE_MS, this.#pauseMs * 2), LONGEST_PAUSE_MS);
-      this.#backOffUntilMs = nowMs + this.#pauseMs;
-    }
+    if (isDue) this.#backOffUntilMs = nowMs + backOffMs(FIRST_PAUSE_MS, this.#pauses++, LONGEST_PAUSE_MS);
     const isQuota = refused.every(({ why }) => isOverQuota(why));
     this.#heldUntilMs = Math.min(this.#backOffUntilMs, isQuota ? nowMs + QUOTA_PAUSE_MS : Infinity);
     return isDue ? refused : [];
@@ -72,7 +70,7 @@ export class RejectedPods {
   #reset(): void {
     this.#rejected = [];
     this.#heldUntilMs = this.#backOffUntilMs = 0;
-    this.#pauseMs = 0;
+    this.#pauses = 0;
   }
 }
 

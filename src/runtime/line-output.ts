@@ -1,3 +1,4 @@
+import { backOffMs } from '../common/back-off.ts';
 import type { Clock } from './clock.ts';
 
 /** About as much as a pipe holds. Lines of one task are written together, up to this size. */
@@ -50,7 +51,7 @@ export class LineOutput {
   #isReporting = false;
   #bytesSinceFlush = 0;
   #isScheduled = false;
-  #retryMs = RETRY_MS.first;
+  #retries = 0;
 
   constructor(sink: Sink, maxBytes: number, clock: Clock) {
     this.#sink = sink;
@@ -103,7 +104,7 @@ export class LineOutput {
       }
       if (written === 0) return;
       this.#trouble = '';
-      this.#retryMs = RETRY_MS.first;
+      this.#retries = 0;
       this.#isInLine = bytes[written - 1] !== NEWLINE;
       this.#batch = written < bytes.length ? { kind, bytes: bytes.subarray(written) } : undefined;
       this.#reportIfDue();
@@ -123,8 +124,7 @@ export class LineOutput {
     this.flush();
     this.#isScheduled = this.waitingBytes > 0;
     if (!this.#isScheduled) return;
-    this.#clock.after(this.#retryMs, this.#flushAndRetry);
-    this.#retryMs = Math.min(2 * this.#retryMs, RETRY_MS.most);
+    this.#clock.after(backOffMs(RETRY_MS.first, this.#retries++, RETRY_MS.most), this.#flushAndRetry);
   };
 
   /** Whether a line fits into the buffer. Waiting log lines are discarded to make room for a CDR. */

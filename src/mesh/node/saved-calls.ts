@@ -1,3 +1,4 @@
+import { backOffMs } from '../../common/back-off.ts';
 import { failureText } from '../../runtime/failure-text.ts';
 import type { Clock } from '../../runtime/clock.ts';
 import type { Logger } from '../../runtime/logger.ts';
@@ -293,7 +294,7 @@ export class SavedCalls {
     this.#journal.stop();
     this.#isDue = this.#hasGap = false;
     await this.#remove(['draft', 'file']);
-    this.#clock.after(Math.min(MAX_RETRY_MS, SAVE_MS * 2 ** this.#failures++), () => {
+    this.#clock.after(backOffMs(SAVE_MS, this.#failures++, MAX_RETRY_MS), () => {
       // Saving may have been turned off and on again meanwhile.
       if (this.#isSaving && !this.#working && !this.#writer.hasFile) this.#begin();
     });

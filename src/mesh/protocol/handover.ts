@@ -1,3 +1,4 @@
+import { backOffMs } from '../../common/back-off.ts';
 import type { MeshParts } from './mesh-parts.ts';
 import type { ShardState, Tenure } from './shard-state.ts';
 
@@ -49,5 +50,5 @@ export function watchHandover({ core, evidence }: MeshParts, state: ShardState):
 }
 
 function receiverTimeoutMs({ expiredHandovers }: Tenure): number {
-  return Math.min(RECEIVER_TIMEOUT_MOST_MS, RECEIVER_TIMEOUT_MS * 2 ** expiredHandovers);
+  return backOffMs(RECEIVER_TIMEOUT_MS, expiredHandovers, RECEIVER_TIMEOUT_MOST_MS);
 }

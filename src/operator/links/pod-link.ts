@@ -2,7 +2,7 @@ import { setTimeout } from 'node:timers/promises';
 import type { ObservedPod } from '../../reconcile/views/observed.ts';
 import type { ControlReport } from '../../schema/reports/control.ts';
 import type { Logger } from '../../runtime/logger.ts';
-import { BackOff } from '../../common/back-off.ts';
+import { BackOff, backOffMs } from '../../common/back-off.ts';
 import { stateDigest, type StateForPod } from '../../reconcile/digest.ts';
 import { ControlRefusal, type ControlClient } from './control-client.ts';
 
@@ -14,10 +14,10 @@ const COUNTS_INTERVAL_MS = 10_000;
 /** Pause before a state that the pod rejected is sent again. */
 const REFUSED_PAUSE_MS = 2_000;
 /**
- * Pauses before a state is sent again with a higher term. The first one is short, for a new leader. The later ones grow, because two leaders
+ * Pauses before a state is sent again with a higher term. The first one is short, for a new leader. The later ones grow fourfold, because two leaders
  * that outrank each other would undo each other's moves.
  */
-const STALE_PAUSE_MS = { first: 100, factor: 4, longest: 30_000 } as const;
+const STALE_PAUSE_MS = { first: 100, longest: 30_000 } as const;
 /** After this time without a refusal for a stale term, `STALE_PAUSE_MS` starts again with its first pause. */
 const RIVAL_TIMEOUT_MS = 120_000;
 /**
@@ -164,8 +164,7 @@ export class PodLink {
     if (before + 1 === RIVAL_THRESHOLD)
       log.warn('another operator manages this pod, too', { code: 'RIVAL_OPERATOR', pod });
     this.#lowestTerm = (this.#view.report?.term ?? 0) + 1;
-    const { first, factor, longest } = STALE_PAUSE_MS;
-    return Math.min(first * factor ** before, longest);
+    return backOffMs(STALE_PAUSE_MS.first, 2 * before, STALE_PAUSE_MS.longest);
   }
 
   #receive(report: ControlReport): void {

@@ -1,3 +1,5 @@
+import { backOffMs } from '../../common/back-off.ts';
+
 /**
  * Wait after a 491 in ms (RFC 3261 §14.1): 2.1 to 4 s for the party that chose the Call-ID, 0 to 2 s for the other.
  * `isPatient`: the upper half of that, for an endpoint that has refused several requests.
@@ -26,17 +28,15 @@ export function isTemporary(status: number, sinceTakeoverMs: number): boolean {
   return sinceTakeoverMs < UNSETTLED_MS && BUSY_STATUSES.has(status);
 }
 
-const REFUSED_FIRST_MS = 33_000;
-const REFUSED_MOST_MS = 600_000;
-const UNREACHED_FIRST_MS = 5_000;
-const UNREACHED_MOST_MS = 60_000;
+const REFUSED_MS = { first: 33_000, most: 600_000 };
+const UNREACHED_MS = { first: 5_000, most: 60_000 };
 
 /** Wait in ms before a leg that has rejected `refusals` attempts is tried again. */
 export function refusedWaitMs(refusals: number): number {
-  return Math.min(REFUSED_MOST_MS, REFUSED_FIRST_MS * 2 ** (refusals - 1));
+  return backOffMs(REFUSED_MS.first, refusals - 1, REFUSED_MS.most);
 }
 
 /** Wait in ms before a leg that has not responded to `silences` attempts is tried again. */
 export function unreachedWaitMs(silences: number): number {
-  return Math.min(UNREACHED_MOST_MS, UNREACHED_FIRST_MS * 2 ** (silences - 1));
+  return backOffMs(UNREACHED_MS.first, silences - 1, UNREACHED_MS.most);
 }

@@ -1,3 +1,4 @@
+import { backOffMs } from '../../../common/back-off.ts';
 /** How long the same processes must have run before shards are rebalanced, in ms. */
 export const STEADY_MS = 15_000;
 /** Each further failure within this time doubles a wait, in ms. */
@@ -27,6 +28,6 @@ export class RecentFailures {
 
   /** How long `name` has to wait: `usualMs`, doubled for each recent failure after the first, up to a limit. */
   waitMs(name: string, usualMs: number): number {
-    return Math.min(LONGEST_WAIT_MS, usualMs * 2 ** Math.max(0, this.countOf(name) - 1));
+    return backOffMs(usualMs, Math.max(0, this.countOf(name) - 1), LONGEST_WAIT_MS);
   }
 }

@@ -2,6 +2,7 @@
 // tries the next server after a failure, and removes the Contacts of former pods. `TargetRegistrations` decides which
 // pod runs it.
 
+import { backOffMs } from '../../../common/back-off.ts';
 import { formatHostPort } from '../../../common/host-port.ts';
 import type { Transport } from '../../../common/transport.ts';
 import type { Hop } from '../../../dialog/addresses/hop.ts';
@@ -461,9 +462,8 @@ export class TargetRegistration {
   #fail(why: string, delay: RetryDelay = {}): void {
     const { atLeastMs = 0, atMostMs = Infinity, firstMs = FIRST_DELAY_MS.unavailable } = delay;
     const { log, random } = this.#runtime;
-    const backOffMs = firstMs * 2 ** this.#failures * (0.5 + random.next() / 2);
-    const delayMs = Math.min(MAX_DELAY_MS, atMostMs, Math.max(atLeastMs, backOffMs));
-    this.#failures++;
+    const wantedMs = backOffMs(firstMs, this.#failures++) * (0.5 + random.next() / 2);
+    const delayMs = Math.min(MAX_DELAY_MS, atMostMs, Math.max(atLeastMs, wantedMs));
     const retrySeconds = Math.round(delayMs / 1_000);
     const { name: target } = this.#target;
     log.warn('registration failed', { code: 'REGISTRATION_FAILED', target, why, retrySeconds });
