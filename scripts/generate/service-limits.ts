@@ -21,13 +21,13 @@ export const SERVICE_LIMITS: readonly FixedLimit[] = [
   },
   {
     what: 'that answer with its HTTP headers, trailers and the framing of chunks',
-    constant: ['proxy/transport/response-limit.ts', 'MAX_RESPONSE_BYTES'],
+    constant: ['runtime/http-client.ts', 'MAX_RESPONSE_BYTES'],
     unit: 'bytes',
     beyond: 'The hook has failed, and the connection is closed. So is one that gets bytes between requests.',
   },
   {
     what: 'interim responses (1xx) before that answer',
-    constant: ['proxy/transport/response-limit.ts', 'MAX_INTERIM_RESPONSES'],
+    constant: ['runtime/http-client.ts', 'MAX_INTERIM_RESPONSES'],
     beyond: 'The hook has failed.',
   },
   {

@@ -1,37 +1,30 @@
 import { once } from 'node:events';
-import http, { type IncomingMessage } from 'node:http';
-import https from 'node:https';
-import net from 'node:net';
-import tls from 'node:tls';
+import type { Socket } from 'node:net';
 import { urlToHttpOptions } from 'node:url';
 import { lookupWith, type HostNames } from '../../runtime/address-lookup.ts';
+import { HttpClient, type HttpOutcome } from '../../runtime/http-client.ts';
 import { FileError } from '../../runtime/text-file.ts';
-import { VERSION } from '../../runtime/version.ts';
 import type { HttpReceiverSettings } from '../../schema/config/cdr-settings.ts';
 import { connectionErrorText } from '../transport/handshake-errors.ts';
-import { limitResponse } from '../transport/response-limit.ts';
 import { readAuthorities, readToken } from '../transport/service-files.ts';
 import type { CdrReceiver, DeliveryFailure } from './cdr-delivery.ts';
 
 /** The status codes that blame the body. */
 const REFUSALS: ReadonlySet<number> = new Set([400, 409, 413, 422]);
 /** Shorter than the 5 s after which many servers close an idle connection. */
-const KEEP_ALIVE = { keepAlive: true, timeout: 4_000 };
+const IDLE_MS = 4_000;
+const HEADERS = { 'content-type': 'application/x-ndjson' };
 
-/** Posts CDRs as lines of JSON. It follows no redirects. */
+/** Posts CDRs as lines of JSON. */
 export class HttpReceiver implements CdrReceiver {
   readonly #settings: HttpReceiverSettings;
-  readonly #protocol: typeof http | typeof https;
-  readonly #agent: http.Agent;
-  readonly #lookup: net.LookupFunction;
-  #checking: net.Socket | undefined;
+  readonly #client: HttpClient;
+  #checking: Socket | undefined;
 
   constructor(settings: HttpReceiverSettings, names: HostNames) {
     names.keep([urlToHttpOptions(new URL(settings.url)).hostname ?? '']);
-    this.#lookup = lookupWith(names.find);
+    this.#client = new HttpClient({ lookup: lookupWith(names.find), timeout: IDLE_MS });
     this.#settings = settings;
-    this.#protocol = settings.url.startsWith('https:') ? https : http;
-    this.#agent = new this.#protocol.Agent(KEEP_ALIVE);
   }
 
   send(lines: readonly string[], done: (failure?: DeliveryFailure) => void): void {
@@ -48,48 +41,31 @@ export class HttpReceiver implements CdrReceiver {
   }
 
   close(): void {
-    this.#agent.destroy();
+    this.#client.close();
     this.#checking?.destroy(new Error('closed'));
   }
 
   async #connect(): Promise<void> {
-    const { caFile, tokenFile, url } = this.#settings;
-    if (tokenFile !== undefined) readToken(tokenFile);
-    const isSecure = this.#protocol === https;
-    const { hostname, port } = urlToHttpOptions(new URL(url));
-    const where = { host: hostname ?? '', port: Number(port ?? (isSecure ? 443 : 80)), lookup: this.#lookup };
-    const socket = isSecure
-      ? tls.connect({
-          ...where,
-          servername: net.isIP(where.host) === 0 ? where.host : '',
-          ...(caFile !== undefined && { ca: readAuthorities(caFile) }),
-        })
-      : net.connect(where);
-    this.#checking = socket;
+    const { url } = this.#settings;
+    const { ca } = this.#readFiles();
+    const isSecure = url.startsWith('https:');
+    const socket = (this.#checking = this.#client.connect(url, isSecure ? { ca } : undefined));
     await once(socket, isSecure ? 'secureConnect' : 'connect');
     socket.destroy();
   }
 
-  #post(body: string): Promise<DeliveryFailure | undefined> {
-    const { caFile, tokenFile, url } = this.#settings;
-    return new Promise((resolve, reject) => {
-      const request = this.#protocol.request(url, {
-        method: 'POST',
-        agent: this.#agent,
-        lookup: this.#lookup,
-        ...(caFile !== undefined && { ca: readAuthorities(caFile) }),
-        headers: {
-          'content-type': 'application/x-ndjson',
-          'user-agent': `rehome/${VERSION}`,
-          ...(tokenFile !== undefined && { authorization: `Bearer ${readToken(tokenFile)}` }),
-        },
-      });
-      request.on('error', reject).on('response', (response) => {
-        response.resume().on('close', resolve.bind(undefined, failureOf(response)));
-      });
-      limitResponse(request, () => request.destroy());
-      request.end(body);
-    });
+  async #post(body: string): Promise<DeliveryFailure | undefined> {
+    const request = { method: 'POST', headers: HEADERS, body, ...this.#readFiles() };
+    const outcome = await new Promise<HttpOutcome>((resolve) =>
+      this.#client.send(this.#settings.url, request, resolve),
+    );
+    if (outcome.error && outcome.status === 0) throw outcome.error;
+    return failureOf(outcome);
+  }
+
+  #readFiles(): { ca: string | undefined; token: string | undefined } {
+    const { caFile, tokenFile } = this.#settings;
+    return { ca: caFile && readAuthorities(caFile), token: tokenFile && readToken(tokenFile) };
   }
 }
 
@@ -103,10 +79,10 @@ function isUnsent(error: unknown): boolean {
   return isOfConnecting || error instanceof FileError || /CERT|^UNABLE_TO_/.test(code);
 }
 
-function failureOf({ headers, statusCode = 0 }: IncomingMessage): DeliveryFailure | undefined {
-  if (statusCode >= 200 && statusCode < 300) return undefined;
+function failureOf({ headers, status }: HttpOutcome): DeliveryFailure | undefined {
+  if (status >= 200 && status < 300) return undefined;
   const after = headers['retry-after'] ?? '';
   // RFC 9110 §10.2.3: seconds or a date.
   const retryAfterMs = /^\d+$/.test(after) ? Number(after) * 1_000 : Date.parse(after) - Date.now() || 0;
-  return { error: `HTTP status ${String(statusCode)}`, isRefusal: REFUSALS.has(statusCode), retryAfterMs };
+  return { error: `HTTP status ${String(status)}`, isRefusal: REFUSALS.has(status), retryAfterMs };
 }
