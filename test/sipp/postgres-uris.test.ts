@@ -1,4 +1,3 @@
-import { execFileSync } from 'node:child_process';
 import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import { createServer } from 'node:net';
@@ -46,7 +45,9 @@ function send(receiver: PostgresReceiver): Promise<DeliveryFailure | undefined> 
 
 /** The version of TLS with which a CDR reaches the database `billing`, or "plain", or else the error. */
 async function outcomeOf(uri: string): Promise<string | undefined> {
-  const receiver = new PostgresReceiver({ uriFile: database.file('other', uri) }, SYSTEM_NAMES);
+  const find = (host: string): Promise<string[]> =>
+    Promise.resolve([host.endsWith('.test') ? `127.0.${network}.9` : host]);
+  const receiver = new PostgresReceiver({ uriFile: database.file('other', uri) }, { ...SYSTEM_NAMES, find });
   return (await send(receiver).finally(() => receiver.close()))?.error;
 }
 
@@ -58,7 +59,7 @@ function outcomeWith(query: string): Promise<string | undefined> {
     KEY: database.client.key,
   };
   const filled = query.replace(/\b(?:CA|OTHER|CRT|KEY)\b/g, (name) => files[name]);
-  return outcomeOf(`${database.uriOf('billing')}?${filled.replace('ADDRESS', `127.0.${network}.9`)}`);
+  return outcomeOf(`${database.uriOf('billing')}?${filled}`);
 }
 
 describe.each([
@@ -70,18 +71,14 @@ describe.each([
       ['sslmode=disable', /^plain$/],
       ['sslmode=allow', /^plain$/],
       ['sslmode=require', /^TLSv1.3$/],
-      ['sslmode=require&ssl_max_protocol_version=TLSv1.2', /^TLSv1.2$/],
       ['sslmode=require&sslrootcert=OTHER', /not trusted/],
-      ['sslmode=verify-ca&sslrootcert=CA&host=other.test&hostaddr=ADDRESS', /^TLSv1.3$/],
-      ['sslmode=verify-full&sslrootcert=CA&host=other.test&hostaddr=ADDRESS', /not for the name other.test/],
-      ['sslmode=verify-full&sslrootcert=CA&host=other.test&hostaddr=ADDRESS&sslsni=0', /not for the name/],
-      ['sslmode=verify-full&sslrootcert=CA&host=billing.test&hostaddr=ADDRESS', /^TLSv1.3$/],
+      ['sslmode=verify-ca&sslrootcert=CA&host=other.test', /^TLSv1.3$/],
+      ['sslmode=verify-full&sslrootcert=CA&host=other.test', /not for the name other.test/],
+      ['sslmode=verify-full&sslrootcert=CA&host=billing.test', /^TLSv1.3$/],
       ['sslmode=verify-full&sslrootcert=CA', /^TLSv1.3$/],
       ['sslrootcert=OTHER', /not trusted/],
       ['sslrootcert=system', /not trusted/],
       ['channel_binding=require', /^TLSv1.3$/],
-      ['require_auth=scram-sha-256', /^TLSv1.3$/],
-      ['require_auth=!scram-sha-256', /forbids/],
     ],
   ],
   [
@@ -100,9 +97,7 @@ describe.each([
     ["ssl_max_protocol_version = 'TLSv1.2'", 'hostssl all all all password'],
     [
       ['sslmode=allow', /^TLSv1.2$/],
-      ['ssl_min_protocol_version=TLSv1.3', /protocol version/],
-      ['channel_binding=require', /"password", which channel_binding=require forbids/],
-      ['require_auth=scram-sha-256', /forbids/],
+      ['channel_binding=require', /which channel_binding=require forbids/],
     ],
   ],
   [
@@ -110,7 +105,7 @@ describe.each([
     ['', 'hostnossl all all all trust'],
     [
       ['sslmode=prefer', /^plain$/],
-      ['require_auth=!none', /"none", which require_auth forbids/],
+      ['sslmode=require', /no pg_hba.conf entry/],
     ],
   ],
   [
@@ -118,7 +113,6 @@ describe.each([
     ['', 'hostssl all all all cert'],
     [
       ['sslrootcert=CA&sslcert=CRT&sslkey=KEY', /^TLSv1.3$/],
-      ['sslrootcert=CA&sslcert=CRT&sslkey=KEY&sslcertmode=disable', /valid client certificate/],
       ['sslrootcert=CA&sslcert=CRT&sslkey=KEY&channel_binding=require', /forbids/],
     ],
   ],
@@ -129,27 +123,6 @@ describe.each([
   test.each(cases)('?%s gives %s', async (query, expected) => {
     expect(await outcomeWith(query)).toMatch(expected);
   });
-});
-
-test('a revoked certificate is refused', async () => {
-  const folder = dirname(database.caFile);
-  const openssl = (line: string): unknown =>
-    execFileSync('openssl', line.split(' '), { cwd: folder, stdio: 'pipe' });
-  const signed = '-config crl.cnf -cert data/own.crt -keyfile data/own.key -md sha256';
-  database.file('crl.cnf', `[ca]\ndefault_ca=own\n[own]\ndatabase=${database.file('index', '')}\n`);
-  const [crt, key] = ['crt', 'key'].map((kind) => database.file(`data/own.${kind}`, ''));
-  openssl(
-    `req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=own -out ${crt} -keyout ${key}`,
-  );
-  await database.configure("ssl_cert_file = 'own.crt'\nssl_key_file = 'own.key'");
-  const outcomes: (string | undefined)[] = [];
-  for (let round = 0; round < 2; round++) {
-    openssl(`ca ${signed} -gencrl -crldays 1 -out crl`);
-    outcomes.push(await outcomeWith(`sslmode=verify-ca&sslrootcert=${crt}&sslcrl=${folder}/crl`));
-    if (round === 0) openssl(`ca ${signed} -revoke ${crt}`);
-  }
-  await database.configure();
-  expect(outcomes).toEqual(['TLSv1.3', expect.stringContaining('revoked')]);
 });
 
 test('a Unix socket needs no TLS', async () => {

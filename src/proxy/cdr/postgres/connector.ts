@@ -72,7 +72,7 @@ export class Connector {
 }
 
 async function serversOf(
-  { hosts, isRandomOrder }: Database,
+  { hosts }: Database,
   names: HostNames,
   errors: Set<string>,
 ): Promise<DatabaseHost[]> {
@@ -81,10 +81,7 @@ async function serversOf(
   for (const host of hosts)
     try {
       const found = isSocket(host.address) ? [host.address] : await names.find(host.address);
-      for (const address of found) {
-        const index = isRandomOrder ? Math.floor(Math.random() * (servers.length + 1)) : servers.length;
-        servers.splice(index, 0, { ...host, address });
-      }
+      servers.push(...found.map((address) => ({ ...host, address })));
     } catch (error) {
       errors.add(connectionErrorText(error as Error));
     }

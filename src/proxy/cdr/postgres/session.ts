@@ -33,15 +33,19 @@ export class Session {
   isClosed = false;
   readonly #client: Client;
   readonly #attempt: Attempt;
-  readonly #login: LoginWatch;
+  readonly #login: LoginWatch | undefined;
   #answerBytes = 0;
   #isBusy = false;
   #key: readonly [process: number, secret: number] | undefined;
 
-  constructor(NewClient: typeof Client, { login, startup, tls }: Database, attempt: Attempt) {
-    const { address, hasTls, name, password, port, timeoutMs } = attempt;
+  constructor(
+    NewClient: typeof Client,
+    { channelBinding, password, startup, tls }: Database,
+    attempt: Attempt,
+  ) {
+    const { address, hasTls, name, port, timeoutMs } = attempt;
     this.#attempt = attempt;
-    this.#login = new LoginWatch(login);
+    this.#login = channelBinding === 'require' ? new LoginWatch() : undefined;
     this.#client = new NewClient({
       ...startup,
       host: address,
@@ -51,10 +55,10 @@ export class Session {
       ssl: hasTls && {
         ...tls.options,
         host: name,
-        ...(tls.sendsName && !isIP(name) && { servername: name }),
+        ...(!isIP(name) && { servername: name }),
       },
       sslnegotiation: tls.isDirect ? 'direct' : 'postgres',
-      enableChannelBinding: hasTls && login.channelBinding !== 'disable',
+      enableChannelBinding: hasTls && channelBinding !== 'disable',
       connectionTimeoutMillis: timeoutMs,
       keepAlive: true,
     });
@@ -71,9 +75,10 @@ export class Session {
     return new Promise((resolve, reject) => {
       // The event `message` fires before the library answers the message, so an objection comes in time.
       const watch = (message: ServerMessage): void => {
-        const objection = this.#login.objectionTo(message);
-        if (objection === undefined) return;
-        reject(new Error(objection));
+        if (this.#login?.isEvasion(message) !== true) return;
+        reject(
+          new Error('the server logs in without channel binding, which channel_binding=require forbids'),
+        );
         this.close();
       };
       connection.on('message', watch);

@@ -1,120 +1,84 @@
-import { unescape } from 'node:querystring';
+import { parse } from 'pg-connection-string';
 import { FileError, valueIn, type TextFile } from '../../../runtime/text-file.ts';
 
-const URI = /^postgres(?:ql)?:\/\/(?:([^\0- /?]*)@)?([^\0- /?@]*)(?:\/([^\0- ?@]*))?(?:\?([^\0- @]*))?$/;
-const HOST = /^(\[[^\]]+\]|[^:[\]]*)(?::(\d*))?$/;
+/** A URI up to its hosts, the hosts, the database and the options. A password with a bare / or ? does not match. */
+const URI = /^(postgres(?:ql)?:\/\/(?:[^\0- /?]*@)?)([^\0- /?@]*)(\/[^\0- ?@]*)?(?:\?([^\0- @]*))?$/;
 
-/** The options of libpq that pods follow, each with the environment variable that gives its default. */
-const VARIABLES = {
-  application_name: 'PGAPPNAME',
-  channel_binding: 'PGCHANNELBINDING',
-  connect_timeout: 'PGCONNECT_TIMEOUT',
-  dbname: 'PGDATABASE',
-  fallback_application_name: '',
-  gssencmode: 'PGGSSENCMODE',
-  host: 'PGHOST',
-  hostaddr: 'PGHOSTADDR',
-  load_balance_hosts: 'PGLOADBALANCEHOSTS',
-  min_protocol_version: 'PGMINPROTOCOLVERSION',
-  options: 'PGOPTIONS',
-  passfile: 'PGPASSFILE',
-  password: 'PGPASSWORD',
-  port: 'PGPORT',
-  require_auth: 'PGREQUIREAUTH',
-  requiressl: 'PGREQUIRESSL',
-  ssl: '',
-  ssl_max_protocol_version: 'PGSSLMAXPROTOCOLVERSION',
-  ssl_min_protocol_version: 'PGSSLMINPROTOCOLVERSION',
-  sslcert: 'PGSSLCERT',
-  sslcertmode: 'PGSSLCERTMODE',
-  sslcrl: 'PGSSLCRL',
-  sslkey: 'PGSSLKEY',
-  sslmode: 'PGSSLMODE',
-  sslnegotiation: 'PGSSLNEGOTIATION',
-  sslpassword: '',
-  sslrootcert: 'PGSSLROOTCERT',
-  sslsni: 'PGSSLSNI',
-  target_session_attrs: 'PGTARGETSESSIONATTRS',
-  user: 'PGUSER',
+/** The options that pods enforce, each with the variable that gives its default, and with its values unless any will do. */
+const SUPPORTED = {
+  application_name: ['PGAPPNAME'],
+  channel_binding: ['PGCHANNELBINDING', 'disable', 'prefer', 'require'],
+  connect_timeout: ['PGCONNECT_TIMEOUT'],
+  dbname: ['PGDATABASE'],
+  gssencmode: ['PGGSSENCMODE', 'disable', 'prefer'],
+  host: ['PGHOST'],
+  options: ['PGOPTIONS'],
+  password: ['PGPASSWORD'],
+  port: ['PGPORT'],
+  ssl: ['', 'true'],
+  sslcert: ['PGSSLCERT'],
+  sslkey: ['PGSSLKEY'],
+  sslmode: ['PGSSLMODE', 'disable', 'allow', 'prefer', 'require', 'verify-ca', 'verify-full'],
+  sslnegotiation: ['PGSSLNEGOTIATION', 'postgres', 'direct'],
+  sslrootcert: ['PGSSLROOTCERT'],
+  target_session_attrs: ['PGTARGETSESSIONATTRS', 'any', 'read-write', 'primary', 'prefer-standby'],
+  user: ['PGUSER'],
 } as const;
-type Option = keyof typeof VARIABLES;
+/** The variables of libpq for other options that decide which server is trusted. */
+const OTHER_VARIABLE = /^PG(?:HOSTADDR|REQUIRE\w+|SERVICE|SSL(?:CERTMODE|CRL\w*|M(?:IN|AX)\w+))$/;
 
-/** Unsupported options that are ignored, because they protect nothing, whatever their names suggest. */
-const HARMLESS = new Set(['gssdelegation', 'gsslib', 'krbsrvname', 'sslcompression', 'sslkeylogfile']);
-/** Options whose default is less secure, so that an empty value, as from an unset variable of a script, must not mean it. */
-const GUARDS = new Set(['channel_binding', 'require_auth', 'sslmode', 'sslrootcert']);
-/**
- * Matches the names of unsupported options that may ask for security, and so are refused: a misspelt option, an option
- * of another client, or a service with more options.
- */
-const OF_SECURITY = /ssl|tls|cert|crl|auth|scram|crypt|secur|gss|requir|verif|binding|service/i;
-const DEMAND = /^(?:require|verify)/i;
+/** What a connection URI and the environment say, by the names of libpq. `host` may be a list, with ports. */
+export type UriOptions = Readonly<Partial<Record<keyof typeof SUPPORTED, string>>>;
 
-/** The options of a connection URI, by their names in libpq. No error quotes a value, which may be a part of the password. */
-export class UriOptions {
-  readonly #path: string;
-  readonly #values = new Map<string, string>();
+/** What is wrong with a URI. The message quotes no value, which may be a part of the password. */
+export class UriError extends Error {}
 
-  /**
-   * Parses the URI in a file. Throws FileError if it is malformed, or has an unsupported option that may ask for
-   * security.
-   */
-  constructor(file: TextFile, environment: NodeJS.ProcessEnv) {
-    const { path } = file;
-    this.#path = path;
-    const given = optionsIn(valueIn(file));
-    if (!given)
-      throw new FileError(
-        `${path} must have only a URI such as postgresql://USER:PASSWORD@HOST/DATABASE, with special characters percent-encoded`,
+/** Reads the URI in a file. Throws FileError if it is malformed, and UriError for an option that pods do not enforce. */
+export function optionsOf(file: TextFile, environment: NodeJS.ProcessEnv): UriOptions {
+  const given = optionsIn(valueIn(file));
+  if (!given)
+    throw new FileError(
+      `${file.path} must have only a URI such as postgresql://USER:PASSWORD@HOST/DATABASE, with special characters percent-encoded`,
+    );
+  const other = Object.keys(environment).find((name) => OTHER_VARIABLE.test(name));
+  if (other !== undefined) throw new UriError(`the variable ${other} is not supported: unset it`);
+  const supported = new Map<string, readonly string[]>(Object.entries(SUPPORTED));
+  const defaults = [...supported].flatMap(([name, [variable = '']]) => {
+    const value = environment[variable];
+    return value === undefined ? [] : [[name, value] as const];
+  });
+  const options = Object.fromEntries([...defaults, ...given]);
+  for (const [name, value] of Object.entries(options)) {
+    const values = supported.get(name)?.slice(1);
+    if (!values)
+      throw new UriError(
+        `${/^\w{1,40}$/.test(name) ? `the option ${name}` : 'an option'} is not supported: remove it`,
       );
-    const defaults = Object.entries(VARIABLES).map(([name, variable]) => [name, environment[variable]]);
-    for (const [name = '', value] of [...defaults, ...given]) {
-      if (value === undefined) continue;
-      if (value === '' && GUARDS.has(name))
-        throw this.error(`${name} is empty: give it a value or remove it`);
-      if (!Object.hasOwn(VARIABLES, name) && mayAskForSecurity(name, value))
-        throw this.error(`${/^\w{1,40}$/.test(name) ? `the option ${name}` : 'an option'} is not supported`);
-      if (value !== '') this.#values.set(name, value);
-    }
+    // An empty value, as from an unset variable of a script, must not stand for a default that is less secure.
+    if (value === '' && name.startsWith('ssl'))
+      throw new UriError(`${name} is empty: give it a value or remove it`);
+    if (values.length > 0 && !values.includes(value))
+      throw new UriError(`${name} must be ${values.join(' or ')}`);
   }
-
-  get(name: Option): string | undefined {
-    return this.#values.get(name);
-  }
-
-  /** The value of an option, or undefined if it is not set. Throws FileError if the value is not among `values`. */
-  oneOf<const Value extends string>(name: Option, ...values: Value[]): Value | undefined {
-    const given = this.get(name);
-    const value = values.find((each) => each === given);
-    if (given !== value) throw this.error(`${name} must be ${values.join(' or ')}`);
-    return value;
-  }
-
-  error(problem: string): FileError {
-    return new FileError(`${this.#path}: ${problem}`);
-  }
+  return Object.fromEntries(Object.entries(options).filter(([, value]) => value !== ''));
 }
 
-function mayAskForSecurity(name: string, value: string): boolean {
-  return !HARMLESS.has(name) && (OF_SECURITY.test(name) || DEMAND.test(value));
-}
-
-/**
- * Parses a URI into its options, of which later ones override earlier ones. Returns undefined if the URI is malformed,
- * which includes a password with a bare / or ?, since its parts would be taken for names.
- */
-function optionsIn(text: string): (readonly [name: string, value: string])[] | undefined {
-  const [whole, userInfo = '', hostList = '', database = '', query = ''] = URI.exec(text) ?? [];
-  const hosts = hostList.split(',').map((each) => HOST.exec(each));
-  if (whole === undefined || hosts.includes(null) || text.includes('%00')) return undefined;
-  const [user = '', ...password] = userInfo.split(':');
-  const ports = hosts.map((host) => host?.[2] ?? '');
-  return [
-    ['user', unescape(user)],
-    ['password', unescape(password.join(':'))],
-    ['host', hosts.map((host) => unescape(host?.[1] ?? '').replace(/^\[(.*)\]$/, '$1')).join()],
-    ['port', ports.some(Boolean) ? ports.join() : ''],
-    ['dbname', unescape(database)],
-    ...new URLSearchParams(query),
-  ];
+/** The options of a URI, of which later ones override earlier ones; undefined if it is malformed. */
+function optionsIn(text: string): [name: string, value: string][] | undefined {
+  const [whole, start = '', hosts = '', path = '/', query = ''] =
+    URI.exec(text.replace(/#|%(?![\da-f]{2})/gi, encodeURIComponent)) ?? [];
+  if (whole === undefined || text.includes('%00')) return undefined;
+  try {
+    // The parser knows no lists of hosts, so a list passes as one name. It does not get the options, since it would
+    // open the files that they name.
+    const oneName = hosts.includes(',') ? hosts.replace(/[:[\]]/g, encodeURIComponent) : hosts;
+    const { database: dbname, host, password, port, user } = parse(start + oneName + path);
+    const parts = Object.entries({ dbname, host, password, port, user });
+    return [
+      ...parts.filter((part): part is [string, string] => Boolean(part[1])),
+      ...new URLSearchParams(query),
+    ];
+  } catch {
+    return undefined;
+  }
 }

@@ -1,4 +1,5 @@
 import { backOffMs } from '../../../common/back-off.ts';
+
 /** How long the same processes must have run before shards are rebalanced, in ms. */
 export const STEADY_MS = 15_000;
 /** Each further failure within this time doubles a wait, in ms. */

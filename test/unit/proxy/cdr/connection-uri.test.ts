@@ -15,14 +15,15 @@ function file(name: string, text: string): string {
 }
 
 function read(uri: string, environment = {}): Database {
-  return readDatabase(file('uri', `${uri}\n`), undefined, { HOME: folder, ...environment });
+  return readDatabase(file('uri', `${uri}\n`), undefined, environment);
 }
 
 test.each([
   ['postgres://a,b:6000/x', 'a 5432, b 6000'],
   ['postgresql://u:p@a:1,[::1]:2/x', 'a 1, ::1 2'],
   ['postgresql:///x?host=a,b&port=7', 'a 7, b 7'],
-  ['postgresql://a/x?hostaddr=192.0.2.1', '192.0.2.1 5432'],
+  ['postgresql://[::1]:2/x', '::1 2'],
+  ['postgresql://u:p@a', 'a 5432'],
   ['postgresql://%2Frun%2Fpostgresql/x', '/run/postgresql 5432'],
   ['postgresql://u@/x?host=/run/postgresql', '/run/postgresql 5432'],
   ['postgresql://', 'localhost 5432'],
@@ -38,19 +39,17 @@ test.each([
   ['postgres://u:p%2F:%C3%A4@a/x', 'p/:ä'],
   ['postgres://u:p@ss+100%@a/x', 'p@ss+100%'],
   ['postgres://u:old@a/x?password=new%26', 'new&'],
-  [
-    `postgres://u@a/x?passfile=${file('passwords', '#a:*:*:*:no\nb:*:*:*:no\na:5432:*:u:y\\:es\n*:*:*:*:no')}`,
-    'y:es',
-  ],
+  ['postgres://u:a#b%3A%@a:1,b:2/x', 'a#b:%'],
   ['postgres://u@a/x', undefined],
 ])('the password of %s is %s', (uri, password) => {
-  expect(read(uri).hosts[0].password).toBe(password);
+  expect(read(uri).password).toBe(password);
 });
 
 test('the environment gives what the URI leaves out', () => {
   const environment = { PGPASSWORD: 'secret', PGUSER: 'other', PGSSLMODE: 'require', PGPORT: '6432' };
   expect(read('postgres://u@a/x', environment)).toMatchObject({
-    hosts: [{ password: 'secret', port: 6432 }],
+    hosts: [{ port: 6432 }],
+    password: 'secret',
     startup: { user: 'u', database: 'x' },
     tls: { attempts: [true] },
   });
@@ -60,12 +59,11 @@ test.each([
   ['', [true, false], false],
   ['sslmode=allow', [false, true], false],
   ['channel_binding=require', [true], false],
-  ['requiressl=1', [true], false],
   ['ssl=true', [true], true],
   ['sslmode=verify-ca', [true], true],
   ['sslrootcert=system', [true], true],
   ['sslnegotiation=direct', [true], true],
-  ['pgbouncer=true&schema=auth&keepalives=1&gssencmode=prefer&sslcompression=0', [true, false], false],
+  ['gssencmode=disable&target_session_attrs=read-write', [true, false], false],
 ])('?%s tries TLS %j; it verifies the server: %s', (query, attempts, rejectUnauthorized) => {
   const { tls } = read(`postgres://a/x?${query}`);
   expect(tls).toMatchObject({ attempts, options: { rejectUnauthorized } });
@@ -91,12 +89,12 @@ test.each([
   'sslmode=require&sslcrl=/dev/null',
   'sslcrldir=/etc',
   'ssl_max_protocol_version=TLSv1.1',
-  'ssl_min_protocol_version=TLSv1.3&ssl_max_protocol_version=TLSv1.2',
+  'ssl_min_protocol_version=TLSv1.3',
   'channel_binding=require&sslmode=disable',
-  'channel_binding=require&require_auth=md5',
   'channel_binding=yes',
-  'require_auth=gss',
-  'require_auth=md5,!password',
+  'require_auth=scram-sha-256',
+  'keepalives=1',
+  'passfile=/dev/null',
   'gssencmode=require',
   'requirepeer=postgres',
   'service=billing',
@@ -120,15 +118,24 @@ test.each(['u:se/cret@a/x', 'u:se?cret@a/x', 'u:cret/x'])(
   },
 );
 
+test('a variable that asks for what pods do not enforce is refused, and one of the server is not', () => {
+  expect(() => read('postgres://a/x', { PGREQUIREAUTH: 'scram-sha-256' })).toThrow('PGREQUIREAUTH');
+  expect(read('postgres://a/x', { PGDATA: '/data', PGSERVICE_PORT: '1' }).hosts).toHaveLength(1);
+});
+
 test.each([
-  ['require_auth=scram-sha-256', ['authenticationCleartextPassword']],
-  ['require_auth=!none', ['authenticationOk', 'readyForQuery']],
-  ['require_auth=scram-sha-256', ['authenticationSASL', 'authenticationOk', 'readyForQuery']],
-  ['require_auth=scram-sha-256', ['authenticationSASL', 'authenticationMD5Password']],
-  ['channel_binding=require', ['authenticationSASL']],
-  ['channel_binding=require', ['readyForQuery']],
-])('with %s, a login ends at the last of %j', (query, names) => {
-  const watch = new LoginWatch(read(`postgres://a/x?${query}`).login);
-  const objections = names.map((name) => watch.objectionTo({ name, mechanisms: ['SCRAM-SHA-256'] }));
-  expect(objections.findIndex(Boolean)).toBe(names.length - 1);
+  [['authenticationCleartextPassword']],
+  [['authenticationOk', 'readyForQuery']],
+  [['authenticationSASL', 'authenticationOk', 'readyForQuery']],
+  [['authenticationSASL', 'authenticationMD5Password']],
+])('with channel_binding=require, a login ends at the last of %j', (names) => {
+  const watch = new LoginWatch();
+  const evasions = names.map((name) => watch.isEvasion({ name, mechanisms: ['SCRAM-SHA-256-PLUS'] }));
+  expect(evasions.indexOf(true)).toBe(names.length - 1);
+});
+
+test('with channel_binding=require, SCRAM without binding is not answered', () => {
+  expect(new LoginWatch().isEvasion({ name: 'authenticationSASL', mechanisms: ['SCRAM-SHA-256'] })).toBe(
+    true,
+  );
 });
