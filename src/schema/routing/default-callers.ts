@@ -23,11 +23,17 @@ export interface DefaultCallers {
 export function defaultCallers(routing: DraftRouting): ReadonlyMap<string, DefaultCallers> {
   const targets = byName(routing.targets);
   const sendersTo = sendersIn(routing);
-  const senders = new Map([...targets].map(([name, target]) => [name, sendersTo(target)]));
-  const unreached = new Set([...targets.keys()].filter((name) => senders.get(name)?.length === 0));
+  const unreached = new Set<string | undefined>();
+  const reached = new Map<string | undefined, Set<string | undefined>>();
+  for (const [name, target] of targets) {
+    const senders = sendersTo(target);
+    if (senders.length === 0) unreached.add(name);
+    for (const listener of senders)
+      reached.set(listener, (reached.get(listener) ?? new Set<string | undefined>()).add(name));
+  }
   const callers = new Map<string, DefaultCallers>();
   for (const [listener, called] of destinationsByListener(routing)) {
-    const own = new Set([...targets.keys()].filter((name) => senders.get(name)?.includes(listener)));
+    const own = reached.get(listener) ?? new Set<string>();
     const beyond = [...called].filter((name) => !own.has(name));
     if (beyond.length === 0) continue;
     // A target that only calls in may be a carrier, so it gets through to a trunk only if nobody else can be meant.
