@@ -16,7 +16,8 @@ function licenceOf(path) {
 }
 
 rmSync(BUILD, { recursive: true, force: true });
-const packages = await bundleProgram(BUILD);
+// The Kubernetes library asks for undici 8, which does not load on Node 20.
+const packages = await bundleProgram(BUILD, { alias: { undici: 'undici-7' } });
 writeFileSync(join(BUILD, 'LICENSES.txt'), packages.map(licenceOf).join('\n\n'));
 cpSync(join(ROOT, 'scripts/start-package.mjs'), join(BUILD, 'start.mjs'));
 execFileSync(

@@ -46,12 +46,13 @@ const compiledPage = {
   },
 };
 
-/** The Kubernetes library imports undici for its API clients, which Rehome does not use. It does not load on Node 20. */
-const withoutUndici = {
-  name: 'without-undici',
-  setup({ onResolve, onLoad }) {
-    onResolve({ filter: /^undici$/ }, ({ path }) => ({ path, namespace: 'empty' }));
-    onLoad({ filter: /^/, namespace: 'empty' }, () => ({ contents: 'module.exports = {};' }));
+/** The image has no imitated Kubernetes and no demos. Their commands are replaced by ones that say so. */
+export const withoutImitations = {
+  name: 'without-imitations',
+  setup({ initialOptions: { absWorkingDir: root }, onResolve }) {
+    onResolve({ filter: /^\.\.\/workbench\/(kubernetes|demo)\// }, () => ({
+      path: join(root, 'workbench/not-in-image.ts'),
+    }));
   },
 };
 
@@ -70,14 +71,16 @@ const requiredHttp = {
 
 /**
  * Writes main.js, its parts and their source maps to `folder`, whose parent must have package.json and bin/rehome.
- * Returns the packages that went into it, as paths such as node_modules/yaml.
+ * Returns the packages that went into it, as paths such as node_modules/yaml. `plugins` and `alias` are those of esbuild.
  */
-export async function bundleProgram(folder, root = ROOT) {
+export async function bundleProgram(folder, { root = ROOT, plugins = [], alias = {} } = {}) {
   const { metafile } = await build({
     absWorkingDir: root,
     entryPoints: ['src/main.ts', ...workersIn(root)],
     entryNames: '[name]',
     outdir: folder,
+    // The paths of the packages stay below the root, even if node_modules is a link.
+    preserveSymlinks: true,
     bundle: true,
     splitting: true,
     format: 'esm',
@@ -93,7 +96,8 @@ export async function bundleProgram(folder, root = ROOT) {
     sourcemap: true,
     sourcesContent: false,
     metafile: true,
-    plugins: [compiledPage, keepPlaces, withoutUndici, requiredHttp],
+    plugins: [...plugins, compiledPage, keepPlaces, requiredHttp],
+    alias,
   });
   const packageOf = (file) => file.match(/^.*node_modules\/(@[^/]+\/)?[^/]+/)?.[0] ?? [];
   return [...new Set(Object.keys(metafile.inputs).flatMap(packageOf))].sort();

@@ -3,7 +3,7 @@
 import { cpSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { bundleProgram, licenceFiles } from './bundle-program.mjs';
+import { bundleProgram, licenceFiles, withoutImitations } from './bundle-program.mjs';
 
 const ROOT = fileURLToPath(new URL('..', import.meta.url));
 const [folder] = process.argv.slice(2);
@@ -30,7 +30,7 @@ function manifest(packages) {
   return `${JSON.stringify({ name, version, description, license, type, dependencies }, null, 2)}\n`;
 }
 
-const packages = await bundleProgram(resolve(folder, 'dist'));
+const packages = await bundleProgram(resolve(folder, 'dist'), { plugins: [withoutImitations] });
 for (const path of packages)
   for (const file of [join(path, 'package.json'), ...licenceFiles(path)])
     cpSync(join(ROOT, file), join(folder, file));

@@ -1,9 +1,7 @@
 import { createInterface } from 'node:readline';
 import { setTimeout } from 'node:timers/promises';
 import { isatty } from 'node:tty';
-import { findAccess } from '../kube/credentials/find-access.ts';
-import { KubeconfigError } from '../kube/credentials/kubeconfig.ts';
-import { RestClient } from '../kube/rest-client.ts';
+import { KubeconfigError } from '../kube/credentials/access.ts';
 import type { CommandLine } from './command-line.ts';
 import type { ConsoleContext, Session } from './console-context.ts';
 
@@ -31,9 +29,10 @@ async function connect(line: CommandLine, local: string | undefined): Promise<Se
   const kubeconfig = line.text('kubeconfig');
   const context = line.text('context');
   const named = { kubeconfig: kubeconfig || undefined, context: context || undefined };
-  const access =
-    (await findAccess(named, process.env)) ??
-    (await findAccess({ ...named, kubeconfig: local }, process.env));
+  // The Kubernetes library is large, so a command that speaks only to pods does not load it.
+  const { findAccess } = await import('../kube/credentials/find-access.ts');
+  const { RestClient } = await import('../kube/rest-client.ts');
+  const access = findAccess(named) ?? findAccess({ ...named, kubeconfig: local });
   if (access === undefined)
     throw new KubeconfigError(
       'there is no kubeconfig; "rehome local" starts a cluster on this machine. Without Kubernetes, name a pod with --url, --config or REHOME_URL',

@@ -1,3 +1,10 @@
+import {
+  ListWatch,
+  type KubernetesListObject,
+  type KubernetesObject,
+  type Watch,
+} from '@kubernetes/client-node';
+import { backOffMs } from '../common/back-off.ts';
 import type { KubeObject } from '../schema/resources/object-type.ts';
 import type { Clock } from '../runtime/clock.ts';
 import {
@@ -9,13 +16,12 @@ import {
   type ResourceKind,
   type Selection,
 } from './api.ts';
-import { ObjectCache, type ObjectChange } from './object-cache.ts';
 
 /** Delay after the first failure and its limit. Each further failure doubles it, and each delay is prolonged randomly by up to 100 %. */
 const BACK_OFF_MS = { first: 500, longest: 15_000 };
 /** Limit of a pause that the server requests. */
 const MAX_PAUSE_MS = 60_000;
-/** A watch that ends sooner counts as a failure, so that a server that closes all watches is not flooded with new ones. */
+/** After a watch that ends sooner, the next one is delayed, so that a server that closes all watches is not flooded with new ones. */
 const SHORT_WATCH_MS = 1000;
 /** After these errors, the watch resumes at the last resource version. */
 const KEEP_VERSION: readonly KubeErrorReason[] = ['Unreachable', 'TooManyRequests'];
@@ -24,6 +30,12 @@ const KEEP_VERSION: readonly KubeErrorReason[] = ['Unreachable', 'TooManyRequest
 export type RelistCause = 'start' | 'expired' | 'silent' | 'error';
 
 const RELIST_CAUSES: Partial<Record<KubeErrorReason, RelistCause>> = { Expired: 'expired', Silent: 'silent' };
+
+/** A change of an object. `before` is undefined if it is new, `after` if it was deleted. */
+export interface ObjectChange<T extends KubeObject> {
+  before: T | undefined;
+  after: T | undefined;
+}
 
 /** What all informers of a process share. */
 export interface InformerParts {
@@ -51,150 +63,170 @@ export interface InformerOptions<T extends KubeObject> extends InformerParts {
 /** An informer of any kind. */
 export type AnyInformer = Omit<Informer<KubeObject>, 'get' | 'list'>;
 
-/** Caches the selected objects by list and watch, and recovers from all errors. */
+/** The function to which the library's informer has its watch report events. */
+type Receive = Parameters<Watch['watch']>[2];
+
+/**
+ * Caches the selected objects in the library's informer, which lists and watches through a `KubeApi`. The library stops at
+ * an error; this class starts it again after a back-off.
+ */
 export class Informer<T extends KubeObject> {
   readonly plural: string;
-  private readonly options: InformerOptions<T>;
-  private readonly cache: ObjectCache<T>;
-  private readonly trim: (object: T) => T;
-  private readonly stopping = new AbortController();
-  private running: Promise<void> | undefined;
-  /** Resource version at which the next watch starts; undefined if all objects must be listed. */
-  private version: string | undefined;
-  private cause: RelistCause = 'start';
-  private failures = 0;
-  /** Pause requested by the server. */
-  private pauseMs = 0;
-  private synced = false;
-  private listedMs = -Infinity;
-  private contactMs = -Infinity;
+  readonly #options: InformerOptions<T>;
+  readonly #cache: ListWatch<T & KubernetesObject>;
+  /** The cached object that a received one is about to replace. The library reports only the received one. */
+  readonly #replaced = new WeakMap<T, T>();
+  readonly #stopping = new AbortController();
+  #cause: RelistCause = 'start';
+  /** Number of changes that the current list has brought; undefined if it has been reported. */
+  #found: number | undefined;
+  #failures = 0;
+  #hasSynced = false;
+  #contactMs = -Infinity;
 
   constructor(options: InformerOptions<T>) {
-    this.options = options;
-    this.trim = options.trim ?? ((object): T => object);
-    this.cache = new ObjectCache(options.onChange);
+    this.#options = options;
     this.plural = options.kind.plural;
+    const watch: Watch['watch'] = (_path, { resourceVersion }, receive, done) => {
+      const request = new AbortController();
+      void this.#watch(String(resourceVersion), request.signal, receive).then(() => {
+        done(null);
+      }, done);
+      return Promise.resolve(request);
+    };
+    // The library's own delay would grow with each quiet watch, and would leave a quiet kind unwatched for 30 s.
+    const delayFn = (): Promise<void> => Promise.resolve();
+    this.#cache = new ListWatch('', { watch } as Watch, () => this.#list(), false, undefined, undefined, {
+      delayFn,
+    });
+    for (const verb of ['add', 'update'] as const)
+      this.#cache.on(verb, (object) => {
+        this.#changed(this.#replaced.get(object), object);
+      });
+    this.#cache.on('delete', (object) => {
+      this.#changed(this.#replaced.get(object) ?? object, undefined);
+    });
+    this.#cache.on('error', (error: unknown) => void this.#restart(error));
   }
 
   start(): void {
-    this.running ??= this.run();
+    if (this.#stopping.signal.aborted) return;
+    this.#cache.start().catch((error: unknown) => this.#restart(error));
   }
 
-  async stop(): Promise<void> {
-    this.stopping.abort();
-    await this.running;
+  stop(): Promise<void> {
+    this.#stopping.abort();
+    return this.#cache.stop();
   }
 
   /** Whether all objects have been listed at least once. */
   hasSynced(): boolean {
-    return this.synced;
+    return this.#hasSynced;
   }
 
   /** Time of the last message from the server; -Infinity before the first one. */
   lastContactMs(): number {
-    return this.contactMs;
+    return this.#contactMs;
   }
 
-  get(ref: ObjectRef): T | undefined {
-    return this.cache.get(ref);
+  get({ name, namespace }: ObjectRef): T | undefined {
+    return this.#cache.get(name, namespace);
   }
 
   list(): T[] {
-    return this.cache.list();
+    return [...this.#cache.list()];
   }
 
   /** Whether the cache includes the write that returned `resourceVersion`. */
   hasSeen(resourceVersion: string): boolean {
-    return this.version !== undefined && isAtLeast(this.version, resourceVersion);
+    return isAtLeast(this.#cache.latestResourceVersion(), resourceVersion);
   }
 
-  private async run(): Promise<void> {
-    while (!this.stopping.signal.aborted) {
-      try {
-        if (this.version === undefined) await this.relist();
-        await this.watch(this.version ?? '');
-      } catch (error) {
-        this.failed(error);
-      }
-      if (this.failures > 0) await this.backOff();
-    }
+  async #list(): Promise<KubernetesListObject<T & KubernetesObject>> {
+    const { api, kind, selection, clock, trim } = this.#options;
+    const { items, resourceVersion } = await api.list(kind, { ...selection, ...(trim && { trim }) });
+    this.#stopping.signal.throwIfAborted();
+    this.#contactMs = clock.nowMs();
+    this.#found = 0;
+    return { items: items.map((item) => this.#received(item)), metadata: { resourceVersion } };
   }
 
-  private async relist(): Promise<void> {
-    const { api, kind, selection, clock, onOutcome, onRelist } = this.options;
-    const { items, resourceVersion } = await api.list(kind, { ...selection, trim: this.trim });
-    if (this.stopping.signal.aborted) return;
-    this.contactMs = this.listedMs = clock.nowMs();
-    this.version = resourceVersion;
-    const found = this.cache.replaceAll(items.map(this.trim));
-    this.synced = true;
-    onRelist?.(this.plural, this.cause, this.cause === 'start' ? 0 : found);
-    onOutcome?.();
+  /** Reports a list after the library has cached its objects, which it does before it watches. */
+  #reportList(found: number): void {
+    this.#found = undefined;
+    this.#hasSynced = true;
+    this.#options.onRelist?.(this.plural, this.#cause, this.#cause === 'start' ? 0 : found);
+    this.#options.onOutcome?.();
   }
 
-  private async watch(resourceVersion: string): Promise<void> {
-    const { api, kind, selection, clock } = this.options;
+  /** Runs one watch. The library goes on at once when it resolves, and stops when it rejects. */
+  async #watch(resourceVersion: string, request: AbortSignal, receive: Receive): Promise<void> {
+    const { api, kind, selection, clock } = this.#options;
+    const found = this.#found;
+    if (found !== undefined) this.#reportList(found);
+    const signal = AbortSignal.any([this.#stopping.signal, request]);
     const startedMs = clock.nowMs();
-    const { signal } = this.stopping;
-    // Ends this watch alone, so that it cannot report events after the next one has started.
-    const ended = new AbortController();
-    const either = AbortSignal.any([signal, ended.signal]);
+    const wasShort = (): boolean => clock.nowMs() - startedMs < SHORT_WATCH_MS;
     try {
-      await api.watch(kind, { ...selection, resourceVersion, signal: either }, (event) => {
-        if (either.aborted) return;
-        this.contactMs = clock.nowMs();
-        this.failures = 0;
-        if (event.type === 'BOOKMARK') this.version = event.resourceVersion;
-        else {
-          this.version = event.object.metadata.resourceVersion ?? this.version;
-          this.cache.accept({ type: event.type, object: this.trim(event.object) });
-        }
+      await api.watch(kind, { ...selection, resourceVersion, signal }, (event) => {
+        if (signal.aborted) return;
+        this.#contactMs = clock.nowMs();
+        this.#failures = 0;
+        if (event.type !== 'BOOKMARK') receive(event.type, this.#received(event.object));
+        else receive(event.type, { metadata: { resourceVersion: event.resourceVersion } });
       });
+      if (wasShort()) await this.#backOff();
+      else this.#failures = 0;
     } catch (error) {
-      // A connection lost after a longer time is a first failure, not one more in a row.
-      if (clock.nowMs() - startedMs >= SHORT_WATCH_MS && failedWith(error, 'Unreachable')) this.failures = 0;
-      throw error;
-    } finally {
-      ended.abort();
+      // An error after a longer time is a first failure, not one more in a row.
+      if (!wasShort()) this.#failures = 0;
+      if (failedWith(error, ...KEEP_VERSION)) throw error;
+      // This event is the only way to make the library list all objects again.
+      receive('ERROR', { code: 410 });
+      this.#cause = (error instanceof KubeError ? RELIST_CAUSES[error.reason] : undefined) ?? 'error';
+      if (this.#cause !== 'expired') throw error;
+      this.#reportFailure(error);
+      // An expired resource version is normal and causes no back-off, unless it expires directly after the list.
+      if (found !== undefined && wasShort()) await this.#backOff();
     }
-    if (clock.nowMs() - startedMs < SHORT_WATCH_MS) this.failures++;
-    else this.failures = 0;
   }
 
-  private report(error: unknown): void {
-    const { onFailure, onOutcome } = this.options;
+  #received(whole: T): T & KubernetesObject {
+    const object = this.#options.trim?.(whole) ?? whole;
+    const cached = this.#cache.get(object.metadata.name, object.metadata.namespace);
+    if (cached !== undefined) this.#replaced.set(object, cached);
+    return object as T & KubernetesObject;
+  }
+
+  /** Reports a change. A different uid under the same name is reported as a deletion and a creation. */
+  #changed(before: T | undefined, after: T | undefined): void {
+    const { onChange } = this.#options;
+    if (this.#found !== undefined) this.#found++;
+    if (after !== undefined) this.#replaced.delete(after);
+    const isOther = before !== undefined && after !== undefined && before.metadata.uid !== after.metadata.uid;
+    if (isOther) onChange({ before, after: undefined });
+    onChange({ before: isOther ? undefined : before, after });
+  }
+
+  #reportFailure(error: unknown): void {
+    const { onFailure, onOutcome } = this.#options;
     onOutcome?.(error instanceof Error ? error : new Error(String(error)));
     onFailure?.(this.plural, error);
   }
 
-  private failed(error: unknown): void {
-    const { clock } = this.options;
-    this.report(error);
-    const known = error instanceof KubeError ? error : undefined;
-    const reason = known?.reason ?? 'InternalError';
-    this.pauseMs = Math.min(known?.retryAfterMs ?? 0, MAX_PAUSE_MS);
-    // An expired resource version is normal and causes no back-off, unless it expires directly after the list.
-    const wasJustListed = clock.nowMs() - this.listedMs < SHORT_WATCH_MS;
-    if (reason !== 'Expired' || this.version === undefined || wasJustListed) this.failures++;
-    if (KEEP_VERSION.includes(reason)) return;
-    this.cause = RELIST_CAUSES[reason] ?? 'error';
-    this.version = undefined;
+  async #restart(error: unknown): Promise<void> {
+    if (this.#stopping.signal.aborted) return;
+    this.#reportFailure(error);
+    await this.#backOff(error instanceof KubeError ? error.retryAfterMs : undefined);
+    this.start();
   }
 
-  private async backOff(): Promise<void> {
-    const { clock, random } = this.options;
-    const { signal } = this.stopping;
-    if (signal.aborted) return;
-    const backOffMs = Math.min(BACK_OFF_MS.first * 2 ** (this.failures - 1), BACK_OFF_MS.longest);
-    const base = Math.max(backOffMs, this.pauseMs);
-    this.pauseMs = 0;
-    await new Promise<void>((resolve) => {
-      const end = (): void => {
-        signal.removeEventListener('abort', end);
-        resolve();
-      };
-      clock.after(base * (1 + random()), end);
-      signal.addEventListener('abort', end);
+  #backOff(requestedMs = 0): Promise<void> {
+    const { clock, random } = this.#options;
+    const ownMs = backOffMs(BACK_OFF_MS.first, this.#failures++, BACK_OFF_MS.longest);
+    const leastMs = Math.max(ownMs, Math.min(requestedMs, MAX_PAUSE_MS));
+    return new Promise((resolve) => {
+      clock.after(leastMs * (1 + random()), resolve);
     });
   }
 }

@@ -26,6 +26,11 @@ function kind<T extends KubeObject>(
   return { group, version, kind: name, plural, namespaced };
 }
 
+/** Returns the `apiVersion` of a kind. */
+export function apiVersionOf({ group, version }: ResourceKind): string {
+  return group === '' ? version : `${group}/${version}`;
+}
+
 // The kinds that Rehome reads or writes.
 export const SIP_CLUSTERS: ResourceKind<SipCluster> = kind(
   `${API_GROUP}/v1alpha1`,

@@ -1,3 +1,4 @@
+import { errors } from 'undici';
 import { isPlainObject, jsonIn } from '../common/plain-object.ts';
 import { KubeError, type KubeErrorReason } from './api.ts';
 
@@ -14,31 +15,44 @@ const BY_CODE: Readonly<Record<number, KubeErrorReason>> = {
   504: 'Timeout',
 };
 
-/** Reads an error response. Its body is a metav1.Status, or any text if it comes from a proxy. */
-export function errorOfResponse(code: number, body: string, afterMs?: number): KubeError {
-  const { code: stated, reason, message } = errorOfStatus(jsonIn(body), code, body.slice(0, 200));
-  return new KubeError(stated, reason, message, afterMs);
-}
-
-/** Reads a Retry-After header, in ms. Dates are ignored: API servers do not send them. */
-export function retryAfterMs(header: string | undefined): number | undefined {
-  return header !== undefined && /^\d{1,6}$/.test(header) ? Number(header) * 1000 : undefined;
-}
-
-/** Reads a metav1.Status. `code` and `text` are defaults for missing fields. */
-export function errorOfStatus(status: unknown, code: number, text: string): KubeError {
+/**
+ * Reads an error response. Its body is a metav1.Status, or any text if it comes from a proxy. A date in Retry-After is
+ * ignored: API servers send seconds.
+ */
+export function errorOfResponse(statusCode: number, body: string, retryAfter = ''): KubeError {
+  const status = jsonIn(body);
   const stated = isPlainObject(status) ? status : {};
-  const ownCode = typeof stated['code'] === 'number' ? stated['code'] : code;
-  const message = typeof stated['message'] === 'string' ? stated['message'] : text;
-  const reason =
-    stated['reason'] === 'AlreadyExists' ? 'AlreadyExists' : (BY_CODE[ownCode] ?? 'InternalError');
-  return new KubeError(ownCode, reason, message === '' ? `HTTP ${String(ownCode)}` : message);
+  const code = typeof stated['code'] === 'number' ? stated['code'] : statusCode;
+  const message = typeof stated['message'] === 'string' ? stated['message'] : body.slice(0, 200);
+  const reason = stated['reason'] === 'AlreadyExists' ? 'AlreadyExists' : (BY_CODE[code] ?? 'InternalError');
+  const afterMs = /^\d{1,6}$/.test(retryAfter) ? Number(retryAfter) * 1000 : undefined;
+  return new KubeError(code, reason, message === '' ? `HTTP ${String(code)}` : message, afterMs);
 }
 
-/** The error of a request without a response. The server may have performed it. */
-export function unreachable(cause: unknown): KubeError {
+/** Translates an error of the library. After `Unreachable`, the server may have performed the request. */
+export function kubeErrorOf(error: unknown): KubeError {
+  const cause = causeOf(error);
   if (cause instanceof KubeError) return cause;
-  const { message = '', code = 'no response' } = (cause ?? {}) as { message?: string; code?: string };
+  if (cause instanceof errors.ResponseError) {
+    const { statusCode, body, headers } = cause;
+    const text = typeof body === 'string' ? body : JSON.stringify(body);
+    return errorOfResponse(statusCode, text, (headers as Record<string, string>)['retry-after']);
+  }
+  const { name, message, code = 'no response' } = cause as NodeJS.ErrnoException;
+  if (name === 'TimeoutError')
+    return new KubeError(0, 'Silent', 'the watch has received nothing for a long time');
   // An AggregateError for several addresses has an empty message.
   return new KubeError(0, 'Unreachable', message === '' ? code : message);
+}
+
+/** Whether the server has closed a connection on which it had answered before. */
+export function wasClosedAtReuse(error: unknown): boolean {
+  const cause = causeOf(error);
+  return cause instanceof errors.SocketError && (cause.socket?.bytesRead ?? 0) > 0;
+}
+
+/** `fetch` wraps each error of the network in a TypeError that says nothing. */
+function causeOf(error: unknown): unknown {
+  const { name, cause = error } = error as Error;
+  return name === 'TypeError' ? cause : error;
 }

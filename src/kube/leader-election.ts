@@ -1,9 +1,8 @@
 import type { Clock } from '../runtime/clock.ts';
 import { OPERATOR_LABELS } from '../schema/resources/recommended-labels.ts';
 import { ignoring, type KubeApi, type ObjectRef } from './api.ts';
-import { LEASES } from './kinds.ts';
+import { apiVersionOf, LEASES } from './kinds.ts';
 import { microTime, type KubeLease } from './objects.ts';
-import { apiVersionOf } from './resource-path.ts';
 
 /** The defaults of client-go; leaseMs > renewDeadlineMs > retryMs. */
 export const LEADER_TIMES = { leaseMs: 15_000, renewDeadlineMs: 10_000, retryMs: 2000 } as const;

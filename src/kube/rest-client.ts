@@ -1,24 +1,24 @@
-import type { IncomingMessage } from 'node:http';
+import { once } from 'node:events';
+import { PatchStrategy, Watch, type KubernetesObject } from '@kubernetes/client-node';
 import type { KubeObject } from '../schema/resources/object-type.ts';
-import {
-  KubeError,
-  type JsonPatchOperation,
-  type KubeApi,
-  type ListOptions,
-  type ObjectRef,
-  type ResourceKind,
-  type Selection,
-  type Subresource,
-  type WatchEvent,
+import type {
+  JsonPatchOperation,
+  KubeApi,
+  ListOptions,
+  ObjectRef,
+  ResourceKind,
+  Selection,
+  Subresource,
+  WatchEvent,
 } from './api.ts';
-import { HttpTransport, type TransportConfig } from './http-transport.ts';
 import { PODS } from './kinds.ts';
-import { errorOfStatus, unreachable } from './kube-error.ts';
-import { LineSplitter } from './line-splitter.ts';
-import { apiVersionOf, collectionPath, objectPath, selectionQuery } from './resource-path.ts';
+import { errorOfResponse, kubeErrorOf } from './kube-error.ts';
+import { ObjectApi, type ObjectApiConfig } from './object-api.ts';
 
 /** Objects per page of a list. A page is in memory several times while it is parsed, and one object may have more than 1 MiB. */
 const PAGE = 20;
+/** Time until the response of a watch must start. */
+const WATCH_START_MS = 10_000;
 /**
  * Closes a watch that receives nothing for this time. Bookmarks usually arrive every minute, but not from a server that was restored
  * from a backup and waits to reach the requested version.
@@ -27,25 +27,27 @@ const WATCH_IDLE_MS = 90_000;
 /** Duration of a watch in seconds, with a random part so that not all watches end at once. */
 const WATCH_SECONDS = { least: 240, spread: 60 };
 
-export interface RestConfig extends TransportConfig {
+export interface RestConfig extends ObjectApiConfig {
   /** Default: `WATCH_IDLE_MS`. */
   watchIdleMs?: number;
 }
 
-/** Client of the Kubernetes API. */
+/** The Kubernetes API of a server, through @kubernetes/client-node. */
 export class RestClient implements KubeApi {
-  private readonly transport: HttpTransport;
-  private readonly random: () => number;
-  private readonly watchIdleMs: number;
+  readonly #objects: ObjectApi;
+  readonly #watches: Watch;
+  readonly #random: () => number;
 
-  constructor(config: RestConfig) {
-    this.transport = new HttpTransport(config);
-    this.random = config.random;
-    this.watchIdleMs = config.watchIdleMs ?? WATCH_IDLE_MS;
+  constructor({ watchIdleMs = WATCH_IDLE_MS, ...config }: RestConfig) {
+    this.#objects = new ObjectApi(config);
+    this.#watches = new Watch(this.#objects.credentials);
+    // The library has no option for this limit. With its 30 s, a quiet watch would never last until a bookmark.
+    Object.assign(this.#watches, { requestTimeoutMs: watchIdleMs });
+    this.#random = config.random;
   }
 
-  async get<T extends KubeObject>(kind: ResourceKind<T>, ref: ObjectRef): Promise<T> {
-    return parsed(await this.transport.request({ method: 'GET', path: objectPath(kind, ref) })) as T;
+  get<T extends KubeObject>(kind: ResourceKind<T>, ref: ObjectRef): Promise<T> {
+    return this.#objects.read<T & KubernetesObject>({ ...this.#objects.typeOf(kind), metadata: ref });
   }
 
   async list<T extends KubeObject>(
@@ -53,13 +55,22 @@ export class RestClient implements KubeApi {
     { trim = (object): T => object, ...selection }: ListOptions<T>,
   ): Promise<{ items: T[]; resourceVersion: string }> {
     const items: T[] = [];
-    const type = { apiVersion: apiVersionOf(kind), kind: kind.kind };
-    const path = collectionPath(kind, selection.namespace ?? '');
+    const type = this.#objects.typeOf(kind);
+    const { fieldSelector, labelSelector } = selectorsOf(selection);
     let token: string | undefined;
     for (;;) {
-      const more = { limit: String(PAGE), ...(token === undefined ? {} : { continue: token }) };
-      const query = selectionQuery(selection, more);
-      const page = parsed(await this.transport.request({ method: 'GET', path: path + query })) as ListPage<T>;
+      const page = (await this.#objects.list<T & KubernetesObject>(
+        type.apiVersion,
+        type.kind,
+        selection.namespace,
+        undefined,
+        undefined,
+        undefined,
+        fieldSelector,
+        labelSelector,
+        PAGE,
+        token,
+      )) as ListPage<T>;
       // Lists of built-in kinds leave `apiVersion` and `kind` out of their items.
       items.push(...(page.items ?? []).map((item) => trim({ ...type, ...item })));
       token = page.metadata.continue;
@@ -70,26 +81,38 @@ export class RestClient implements KubeApi {
 
   async watch<T extends KubeObject>(
     kind: ResourceKind<T>,
-    options: Selection & { resourceVersion: string; signal: AbortSignal },
+    { signal, resourceVersion, ...selection }: Selection & { resourceVersion: string; signal: AbortSignal },
     onEvent: (event: WatchEvent<T>) => void,
   ): Promise<void> {
-    const { signal, resourceVersion } = options;
-    const seconds = Math.floor(WATCH_SECONDS.least + this.random() * WATCH_SECONDS.spread);
-    const query = selectionQuery(options, {
-      watch: '1',
-      allowWatchBookmarks: 'true',
-      timeoutSeconds: String(seconds),
-      resourceVersion,
+    const path = await this.#objects.pathOf(kind, selection);
+    const timeoutSeconds = Math.floor(WATCH_SECONDS.least + this.#random() * WATCH_SECONDS.spread);
+    const query = { ...selectorsOf(selection), resourceVersion, allowWatchBookmarks: true, timeoutSeconds };
+    // The reason of this abort is the outcome of the watch: an error, or null for an orderly end.
+    const ended = new AbortController();
+    const over = AbortSignal.any([signal, ended.signal]);
+    const receive = (type: string, object: T): void => {
+      try {
+        if (!over.aborted) onEvent(eventOf(type, object));
+      } catch (error) {
+        // The library would ignore the error.
+        ended.abort(error);
+      }
+    };
+    const done = (error: unknown): void => {
+      ended.abort(error === null ? null : kubeErrorOf(error));
+    };
+    const timer = setTimeout(
+      done,
+      WATCH_START_MS,
+      new Error(`no response within ${String(WATCH_START_MS)} ms`),
+    );
+    const request = this.#watches.watch(path, query, receive, done).catch(done);
+    void request.then(() => {
+      clearTimeout(timer);
     });
-    try {
-      const response = await this.transport.stream(
-        collectionPath(kind, options.namespace ?? '') + query,
-        signal,
-      );
-      await this.readEvents(response, signal, onEvent);
-    } catch (error) {
-      if (!signal.aborted) throw error;
-    }
+    if (!over.aborted) await once(over, 'abort');
+    void request.then((controller) => controller?.abort());
+    if (!signal.aborted && ended.signal.reason !== null) throw ended.signal.reason;
   }
 
   async create<T extends KubeObject>(
@@ -97,115 +120,74 @@ export class RestClient implements KubeApi {
     object: T,
     { isStrict = false, isDryRun = false }: { isStrict?: boolean; isDryRun?: boolean } = {},
   ): Promise<T> {
-    const options = [...(isStrict ? ['fieldValidation=Strict'] : []), ...(isDryRun ? ['dryRun=All'] : [])];
-    const query = options.length === 0 ? '' : `?${options.join('&')}`;
-    const path = collectionPath(kind, object.metadata.namespace ?? '') + query;
-    return parsed(await this.transport.request({ method: 'POST', path, body: object })) as T;
+    return this.#objects.write({
+      method: 'POST',
+      path: await this.#objects.pathOf(kind, { namespace: object.metadata.namespace }),
+      query: { ...(isStrict && { fieldValidation: 'Strict' }), ...(isDryRun && { dryRun: 'All' }) },
+      body: object,
+    });
   }
 
   async apply<T extends KubeObject>(
     kind: ResourceKind<T>,
     object: T,
-    options: { fieldManager: string; subresource?: Subresource },
+    { fieldManager, subresource }: { fieldManager: string; subresource?: Subresource },
   ): Promise<T> {
-    const { fieldManager, subresource } = options;
-    const ref = { namespace: object.metadata.namespace ?? '', name: object.metadata.name };
-    const query = `?fieldManager=${encodeURIComponent(fieldManager)}&force=true`;
-    const response = await this.transport.request({
+    return this.#objects.write({
       method: 'PATCH',
-      path: objectPath(kind, ref, subresource) + query,
+      path: await this.#objects.pathOf(kind, object.metadata, subresource),
+      query: { fieldManager, force: 'true' },
       body: object,
-      contentType: 'application/apply-patch+yaml',
+      contentType: PatchStrategy.ServerSideApply,
     });
-    return parsed(response) as T;
   }
 
   async patch<T extends KubeObject>(
     kind: ResourceKind<T>,
     ref: ObjectRef,
     operations: readonly JsonPatchOperation[],
-    options: { subresource?: Subresource } = {},
+    { subresource }: { subresource?: Subresource } = {},
   ): Promise<T> {
-    const response = await this.transport.request({
+    return this.#objects.write({
       method: 'PATCH',
-      path: objectPath(kind, ref, options.subresource),
+      path: await this.#objects.pathOf(kind, ref, subresource),
       body: operations,
-      contentType: 'application/json-patch+json',
+      contentType: PatchStrategy.JsonPatch,
     });
-    return parsed(response) as T;
   }
 
   async delete(
     kind: ResourceKind,
     ref: ObjectRef,
-    options: { gracePeriodSeconds?: number; uid?: string } = {},
+    { uid, ...grace }: { gracePeriodSeconds?: number; uid?: string } = {},
   ): Promise<void> {
-    const { uid, gracePeriodSeconds } = options;
-    const body = {
-      ...deleteOptions(gracePeriodSeconds),
+    const spec = { ...this.#objects.typeOf(kind), metadata: ref };
+    const options = {
+      ...grace,
       propagationPolicy: 'Background',
-      ...(uid === undefined ? {} : { preconditions: { uid } }),
+      ...(uid !== undefined && { preconditions: { uid } }),
     };
-    await this.transport.request({ method: 'DELETE', path: objectPath(kind, ref), body });
+    await this.#objects.delete(spec, undefined, undefined, undefined, undefined, undefined, options);
   }
 
-  async evict(ref: ObjectRef, options: { gracePeriodSeconds?: number } = {}): Promise<void> {
-    const body = {
-      apiVersion: 'policy/v1',
-      kind: 'Eviction',
-      metadata: ref,
-      deleteOptions: deleteOptions(options.gracePeriodSeconds),
-    };
-    await this.transport.request({
+  async evict(ref: ObjectRef, deleteOptions: { gracePeriodSeconds?: number } = {}): Promise<void> {
+    await this.#objects.write({
       method: 'POST',
-      path: objectPath(PODS, ref, 'eviction'),
-      body,
-      retriesOn429: false,
+      path: await this.#objects.pathOf(PODS, ref, 'eviction'),
+      body: { apiVersion: 'policy/v1', kind: 'Eviction', metadata: ref, deleteOptions },
     });
   }
 
   /** Sends a GET request to a pod through the API server (subresource `proxy`). Resolves to the body. */
-  readPod({ namespace, name }: ObjectRef, port: number, path: string): Promise<string> {
-    const proxy = objectPath(PODS, { namespace, name: `${name}:${port}` }, 'proxy');
-    return this.transport.request({ method: 'GET', path: proxy + path });
+  async readPod({ namespace, name }: ObjectRef, port: number, path: string): Promise<string> {
+    const proxy = await this.#objects.pathOf(PODS, { namespace, name: `${name}:${port}` }, 'proxy');
+    return this.#objects.text(proxy + path);
   }
 
-  /** Closes all connections; pending requests fail with `Unreachable`. */
+  /** Closes the connections; pending requests fail with `Unreachable`. */
   close(): void {
-    this.transport.close();
+    this.#objects.credentials.close();
   }
-
-  private async readEvents<T extends KubeObject>(
-    response: IncomingMessage,
-    signal: AbortSignal,
-    onEvent: (event: WatchEvent<T>) => void,
-  ): Promise<void> {
-    const lines = new LineSplitter();
-    const stop = (): void => {
-      response.destroy();
-    };
-    // A half-open connection would stay silent forever.
-    const watchdog = setTimeout(() => {
-      response.destroy(new KubeError(0, 'Silent', `no watch event within ${String(this.watchIdleMs)} ms`));
-    }, this.watchIdleMs);
-    signal.addEventListener('abort', stop, { once: true });
-    try {
-      for await (const chunk of response.iterator({ destroyOnReturn: true })) {
-        watchdog.refresh();
-        for (const line of lines.push(chunk as Buffer)) if (!signal.aborted) onEvent(eventIn<T>(line));
-      }
-    } catch (error) {
-      // Errors of the connection have a code. Errors of `onEvent` are passed on unchanged.
-      throw hasCode(error) ? unreachable(error) : error;
-    } finally {
-      clearTimeout(watchdog);
-      signal.removeEventListener('abort', stop);
-    }
-  }
-}
-
-function hasCode(error: unknown): boolean {
-  return typeof error === 'object' && error !== null && 'code' in error;
 }
 
 interface ListPage<T> {
@@ -213,29 +195,22 @@ interface ListPage<T> {
   items: T[] | null;
 }
 
-/** The body of a deletion. An undefined grace period is left out of the JSON, so that the object's own applies. */
-function deleteOptions(gracePeriodSeconds: number | undefined): Record<string, unknown> {
-  return { apiVersion: 'v1', kind: 'DeleteOptions', gracePeriodSeconds };
+function selectorsOf({
+  labels,
+  hasLabel,
+  fields,
+}: Selection): Record<'labelSelector' | 'fieldSelector', string | undefined> {
+  const termsOf = (selector: Selection['labels'] = {}): string[] =>
+    Object.entries(selector).map(([key, value]) => `${key}=${value}`);
+  return {
+    labelSelector: [...termsOf(labels), ...(hasLabel === undefined ? [] : [hasLabel])].join() || undefined,
+    fieldSelector: termsOf(fields).join() || undefined,
+  };
 }
 
-/** Parses a line of a watch. Throws the error of an ERROR event. */
-function eventIn<T extends KubeObject>(line: string): WatchEvent<T> {
-  const event = parsed(line) as WireEvent<T>;
-  if (event.type === 'ERROR') throw errorOfStatus(event.object, 500, 'the watch failed');
-  if (event.type !== 'BOOKMARK') return event;
-  return { type: 'BOOKMARK', resourceVersion: event.object.metadata.resourceVersion };
-}
-
-type WireEvent<T extends KubeObject> =
-  | Exclude<WatchEvent<T>, { type: 'BOOKMARK' }>
-  | { type: 'BOOKMARK'; object: { metadata: { resourceVersion: string } } }
-  | { type: 'ERROR'; object: unknown };
-
-// Objects are not validated here: the code that reads a field checks it.
-function parsed(text: string): unknown {
-  try {
-    return JSON.parse(text);
-  } catch {
-    throw new KubeError(500, 'InternalError', `the response is not JSON: ${text.slice(0, 80)}`);
-  }
+/** Throws the error of an ERROR event. */
+function eventOf<T extends KubeObject>(type: string, object: T): WatchEvent<T> {
+  if (type === 'ERROR') throw errorOfResponse(500, JSON.stringify(object));
+  if (type === 'BOOKMARK') return { type, resourceVersion: object.metadata.resourceVersion ?? '' };
+  return { type, object } as WatchEvent<T>;
 }

@@ -1,3 +1,4 @@
+import { backOffMs } from '../common/back-off.ts';
 import type { Clock } from '../runtime/clock.ts';
 
 /** Delay after the first failure of a key. Each further failure in a row doubles it. */
@@ -97,7 +98,7 @@ export class WorkQueue {
   private failed(key: string, error: unknown): void {
     const failures = (this.failures.get(key) ?? 0) + 1;
     this.failures.set(key, failures);
-    const afterMs = Math.min(FIRST_BACK_OFF_MS * 2 ** (failures - 1), MAX_BACK_OFF_MS);
+    const afterMs = backOffMs(FIRST_BACK_OFF_MS, failures - 1, MAX_BACK_OFF_MS);
     this.addAfter(key, afterMs);
     this.options.onFailure?.(key, error, { failures, afterMs });
   }

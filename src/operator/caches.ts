@@ -1,5 +1,4 @@
-import { Informer, type AnyInformer, type InformerParts } from '../kube/informer.ts';
-import type { ObjectChange } from '../kube/object-cache.ts';
+import { Informer, type AnyInformer, type InformerParts, type ObjectChange } from '../kube/informer.ts';
 import { LABELS } from '../schema/resources/annotations.ts';
 import { API_GROUP } from '../schema/resources/api-group.ts';
 import type { ClusterPolicy } from '../schema/resources/cluster-policy.ts';

@@ -4,9 +4,8 @@ import { registerProcessMetrics } from '../runtime/process-metrics.ts';
 import { endServer, listenAt } from '../runtime/listen.ts';
 import type { KubeObject } from '../schema/resources/object-type.ts';
 import { API_VERSION } from '../schema/resources/sip-cluster.ts';
-import type { ApiAccess } from '../kube/credentials/access.ts';
+import { KubeconfigError, type ApiAccess } from '../kube/credentials/access.ts';
 import { findAccess } from '../kube/credentials/find-access.ts';
-import { KubeconfigError } from '../kube/credentials/kubeconfig.ts';
 import { EventRecorder } from '../kube/event-recorder.ts';
 import { LEADER_TIMES } from '../kube/leader-election.ts';
 import { RestClient } from '../kube/rest-client.ts';
@@ -35,7 +34,7 @@ const STOP_TIMEOUT_MS = 10_000;
 
 /** Runs `rehome operator`. Resolves after SIGTERM or SIGINT; rejects if it cannot run. */
 export async function runOperator(options: OperatorOptions): Promise<void> {
-  const access = await operatorAccess(options);
+  const access = operatorAccess(options);
   const shutdown = untilShutdownSignal();
   const identity = options.identity || `operator_${randomBytes(IDENTITY_BYTES).toString('hex')}`;
   const log = newLogger(options.logLevel, { operator: identity });
@@ -111,10 +110,10 @@ function keepRunning(log: Logger): void {
 }
 
 /**
- * Access to the API server that the options name, or else to the one in a kubeconfig or ServiceAccount. Rejects with
+ * Access to the API server that the options name, or else to the one in a kubeconfig or ServiceAccount. Throws
  * KubeconfigError if there is none.
  */
-async function operatorAccess(options: OperatorOptions): Promise<ApiAccess> {
+function operatorAccess(options: OperatorOptions): ApiAccess {
   const { apiServer: server, tokenFile, caFile, kubeconfig, context } = options;
   if (server !== '')
     return {
@@ -123,7 +122,7 @@ async function operatorAccess(options: OperatorOptions): Promise<ApiAccess> {
       ...(caFile !== '' && { ca: { file: caFile } }),
     };
   const named = { kubeconfig: kubeconfig || undefined, context: context || undefined };
-  const found = await findAccess(named, process.env);
+  const found = findAccess(named);
   if (found !== undefined) return found;
   throw new KubeconfigError('no Kubernetes API found: there is neither a kubeconfig nor a ServiceAccount');
 }

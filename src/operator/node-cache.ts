@@ -1,7 +1,6 @@
 import { failedWith } from '../kube/api.ts';
-import { Informer, type AnyInformer, type InformerParts } from '../kube/informer.ts';
+import { Informer, type AnyInformer, type InformerParts, type ObjectChange } from '../kube/informer.ts';
 import { LEASES, NODE_LEASE_NAMESPACE, NODES } from '../kube/kinds.ts';
-import type { ObjectChange } from '../kube/object-cache.ts';
 import type { KubeLease, Node } from '../kube/objects.ts';
 import { observeNode, type ClusterObjects } from './observe.ts';
 import { trimLease, trimNode } from './trimmed-objects.ts';

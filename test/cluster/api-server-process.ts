@@ -15,7 +15,7 @@ import { createServer, type AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { RestClient } from '../../src/kube/rest-client.ts';
-import { HttpTransport } from '../../src/kube/http-transport.ts';
+import { ObjectApi } from '../../src/kube/object-api.ts';
 import { until } from '../../workbench/until.ts';
 import {
   CertificateAuthority,
@@ -207,18 +207,18 @@ export class ApiServerProcess {
       if (hasEnded(child)) throw new Error(`${name} exited: ${this.#logEnd(name)}`);
     const { url, caFile } = this.address;
     if (!existsSync(caFile)) return false;
-    const transport = new HttpTransport({
+    const objects = new ObjectApi({
       server: url,
       ca: { file: caFile },
       token: { text: this.#token },
       random: Math.random,
     });
     try {
-      return (await transport.request({ method: 'GET', path: '/readyz' })) === 'ok';
+      return (await objects.text('/readyz')) === 'ok';
     } catch {
       return false;
     } finally {
-      transport.close();
+      objects.credentials.close();
     }
   }
 

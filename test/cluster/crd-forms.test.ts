@@ -9,7 +9,7 @@ import type { Parsed, Problem } from '../../src/schema/base/problem.ts';
 import { parseSipClusterSpec } from '../../src/schema/resources/sip-cluster.ts';
 import type { StructuralSchema } from '../../src/schema/resources/structural-schema.ts';
 import { KubeError } from '../../src/kube/api.ts';
-import { HttpTransport } from '../../src/kube/http-transport.ts';
+import { ObjectApi } from '../../src/kube/object-api.ts';
 import { ChartApi } from './chart-api.ts';
 import { outputOf, untilCrdsEstablished } from './chart-tools.ts';
 import { fullShardSpec, fullSpec } from './full-spec.ts';
@@ -19,14 +19,14 @@ import { breaksOf, type Break } from './schema-breaks.ts';
 
 const START_MS = 120_000;
 const api = new ChartApi();
-let transport: HttpTransport | undefined;
+let objects: ObjectApi | undefined;
 
 beforeAll(async () => {
   await api.start();
   await outputOf(api.kubectl(['apply', '-f', 'crds']));
   await untilCrdsEstablished((args) => api.kubectl(args));
   const { url, caFile, adminToken } = api.address;
-  transport = new HttpTransport({
+  objects = new ObjectApi({
     server: url,
     ca: { file: caFile },
     token: { text: adminToken },
@@ -34,7 +34,7 @@ beforeAll(async () => {
   });
 }, START_MS);
 afterAll(async () => {
-  transport?.close();
+  objects?.credentials.close();
   await api.stop();
 });
 
@@ -45,7 +45,7 @@ async function refusal(kind: keyof typeof PATHS, spec: unknown): Promise<string>
   const object = { apiVersion: 'sip.rehome.dev/v1alpha1', kind, metadata: { name: 'c' }, spec };
   const path = `/apis/sip.rehome.dev/v1alpha1/namespaces/default/${PATHS[kind]}`;
   try {
-    await transport?.request({
+    await objects?.write({
       method: 'POST',
       path: `${path}?dryRun=All&fieldValidation=Strict`,
       body: object,

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { findAccess } from '../../src/kube/credentials/find-access.ts';
-import { HttpTransport } from '../../src/kube/http-transport.ts';
+import { ObjectApi } from '../../src/kube/object-api.ts';
 import { EventRecorder } from '../../src/kube/event-recorder.ts';
 import { CONFIG_MAPS, EVENTS } from '../../src/kube/kinds.ts';
 import { RestClient } from '../../src/kube/rest-client.ts';
@@ -50,15 +50,15 @@ test('a user is authenticated by the client certificate in a kubeconfig', async 
     contexts: [{ name: 'c', context: { cluster: 'c', user: 'alice' } }],
   };
   writeFileSync(file, JSON.stringify(document));
-  const transport = new HttpTransport({
+  const objects = new ObjectApi({
     server: '',
-    ...(await findAccess({ kubeconfig: file }, {})),
+    ...findAccess({ kubeconfig: file }),
     random: Math.random,
   });
   const review = { apiVersion: 'authentication.k8s.io/v1', kind: 'SelfSubjectReview' };
   const path = '/apis/authentication.k8s.io/v1/selfsubjectreviews';
-  const answer = JSON.parse(await transport.request({ method: 'POST', path, body: review })) as unknown;
-  transport.close();
+  const answer = await objects.write({ method: 'POST', path, body: review });
+  objects.credentials.close();
   rmSync(dirname(file), { recursive: true });
   expect(answer).toMatchObject({
     status: { userInfo: { username: 'alice', groups: expect.arrayContaining(['callers']) } },

@@ -5,6 +5,7 @@ import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import type { KubeObject } from '../../src/schema/resources/object-type.ts';
 import type { ResourceKind } from '../../src/kube/api.ts';
 import {
+  apiVersionOf,
   CONFIG_MAPS,
   ENDPOINT_SLICES,
   NETWORK_POLICIES,
@@ -14,7 +15,6 @@ import {
   SECRETS,
   SERVICES,
 } from '../../src/kube/kinds.ts';
-import { apiVersionOf } from '../../src/kube/resource-path.ts';
 import type { RestClient } from '../../src/kube/rest-client.ts';
 import { until } from '../../workbench/until.ts';
 import { nightlyDescribe } from '../nightly.ts';

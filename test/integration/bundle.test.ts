@@ -1,9 +1,10 @@
 import { execFile, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { createInterface } from 'node:readline';
+import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { OWN_NETWORK } from '../own-network.ts';
@@ -40,6 +41,34 @@ function configFile(): string {
     http: { bind: `${HOST}:9090` },
   });
   return write('config.json', config);
+}
+
+/** The sources of a file of the bundle, by its source map. */
+function sourcesOf(file: string): string[] {
+  return (JSON.parse(readFileSync(`${file}.map`, 'utf8')) as { sources: string[] }).sources;
+}
+
+/** Runs a command until it ends or has started; resolves to whether it has loaded the Kubernetes library. */
+async function loadsKubernetesLibrary(...words: string[]): Promise<boolean> {
+  const [probe, list] = [join(folder, 'loads.cjs'), join(folder, 'loaded')];
+  const script = `const { appendFileSync } = require('node:fs');
+    require('node:module').registerHooks({
+      load(url, context, next) {
+        appendFileSync(${JSON.stringify(list)}, url + '\\n');
+        return next(url, context);
+      },
+    });`;
+  writeFileSync(probe, script);
+  writeFileSync(list, '');
+  const running = run(process.execPath, ['--require', probe, program, ...words]);
+  const ended = running.catch(() => undefined);
+  for await (const line of createInterface(running.child.stdout))
+    if (line.includes('"started"')) running.child.kill();
+  await ended;
+  const files = readFileSync(list, 'utf8').match(/^file:.*\.js$/gm) ?? [];
+  expect(files.length).toBeGreaterThan(1);
+  const sources = files.flatMap((url) => sourcesOf(fileURLToPath(url)));
+  return sources.some((source) => /node_modules\/(?:@kubernetes|undici)\//.test(source));
 }
 
 describe('the bundle in the image', () => {
@@ -87,12 +116,38 @@ describe('the bundle in the image', () => {
     const kubeconfig = write('kubeconfig', {
       'current-context': 'a',
       contexts: [{ name: 'a', context: { cluster: 'a', user: 'a' } }],
-      clusters: [{ name: 'a', cluster: { server: `https://${HOST}:1` } }],
+      clusters: [{ name: 'a', cluster: { server: `https://${HOST}:2` } }],
       users: [{ name: 'a', user: { token: 'secret' } }],
     });
     const status = run(process.execPath, [program, 'status', '--kubeconfig', kubeconfig]);
-    await expect(status).rejects.toMatchObject({ stderr: expect.stringContaining(`${HOST}:1`) });
+    await expect(status).rejects.toMatchObject({ stderr: expect.stringContaining(`${HOST}:2`) });
   });
+
+  test('loads the Kubernetes library only for a command that speaks to Kubernetes', async () => {
+    expect(await loadsKubernetesLibrary('proxy', '--config', configFile())).toBe(false);
+    expect(await loadsKubernetesLibrary('status', '--url', `${HOST}:2`)).toBe(false);
+    expect(await loadsKubernetesLibrary('crds')).toBe(false);
+    expect(await loadsKubernetesLibrary('__complete', 'sta')).toBe(false);
+    expect(await loadsKubernetesLibrary('status', '--kubeconfig', write('empty', {}))).toBe(true);
+  });
+
+  test('has the phones, but neither the imitated Kubernetes nor the demos', () => {
+    const files = readdirSync(dirname(program)).filter((file) => file.endsWith('.js'));
+    const sources = files.flatMap((file) => sourcesOf(join(dirname(program), file)));
+    expect(sources.filter((source) => /workbench\/(?:kubernetes|demo)\//.test(source))).toEqual([]);
+    expect(sources).toContainEqual(expect.stringContaining('workbench/phones/'));
+  });
+
+  test.each(['local', 'demo', 'kill edge-0', 'pause edge-0', 'resume edge-0'])(
+    'says where to find "rehome %s"',
+    async (words) => {
+      await expect(run(process.execPath, [program, ...words.split(' ')])).rejects.toMatchObject({
+        code: 1,
+        stderr:
+          'rehome: this command is not in the container image; run it from the npm package or from a clone\n',
+      });
+    },
+  );
 
   test('serves the page of rehome ui without a compiler', async () => {
     const argv = [program, 'ui', '--url', `${HOST}:1`];

@@ -18,8 +18,7 @@ import type { SipCluster } from '../../src/schema/resources/sip-cluster.ts';
 import type { ResourceKind } from '../../src/kube/api.ts';
 import { DIALOG_SHARDS, EVENTS, PODS, SIP_CLUSTERS } from '../../src/kube/kinds.ts';
 import type { Pod } from '../../src/kube/objects.ts';
-import { RestClient } from '../../src/kube/rest-client.ts';
-import { readKubeconfig } from '../../src/kube/credentials/kubeconfig.ts';
+import type { RestClient } from '../../src/kube/rest-client.ts';
 import { ClusterSteps } from '../kubernetes/cluster-steps.ts';
 import { LOG_FILE } from '../kubernetes/kubelet/pod-worker.ts';
 import { localPaths, type LocalPaths } from '../kubernetes/machine/local-folder.ts';
@@ -170,7 +169,10 @@ export class DemoCluster {
 
   /** A new client of its API server, which the caller has to close. */
   async connect(): Promise<RestClient> {
-    const access = await readKubeconfig([this.#paths.kubeconfig]);
+    // The demos without Kubernetes do not load its library.
+    const { readKubeconfig } = await import('../../src/kube/credentials/kubeconfig.ts');
+    const { RestClient } = await import('../../src/kube/rest-client.ts');
+    const access = readKubeconfig([this.#paths.kubeconfig]);
     if (access === undefined) throw new Error('rehome local does not run');
     return new RestClient({ ...access, random: Math.random });
   }

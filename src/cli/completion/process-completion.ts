@@ -1,5 +1,3 @@
-import { findAccess } from '../../kube/credentials/find-access.ts';
-import { RestClient } from '../../kube/rest-client.ts';
 import { complete, completionText, type ListNames } from './completion.ts';
 
 /** Time limit for the answers of the cluster, in ms: the user is waiting for the completion. */
@@ -13,7 +11,10 @@ export async function printCompletion(words: readonly string[]): Promise<number>
 
 const listNames: ListNames = async (kind) => {
   try {
-    const access = await findAccess({}, process.env);
+    // The Kubernetes library is large, and most words are completed without it.
+    const { findAccess } = await import('../../kube/credentials/find-access.ts');
+    const { RestClient } = await import('../../kube/rest-client.ts');
+    const access = findAccess({});
     if (access === undefined) return [];
     const api = new RestClient({ ...access, random: Math.random, requestTimeoutMs: ANSWER_WITHIN_MS });
     const { items } = await api.list(kind, { namespace: access.namespace ?? 'default' });

@@ -1,5 +1,3 @@
-import type { OutgoingHttpHeaders } from 'node:http';
-import type { RequestOptions } from 'node:https';
 import type { KubeConfig } from '@kubernetes/client-node';
 
 /** A file, or its content. */
@@ -18,23 +16,7 @@ export interface ApiAccess {
   kubeconfig?: KubeConfig;
 }
 
-/**
- * Options of an agent with persistent connections. It closes a connection after 30 s without a request, before an API server (90 s) or a
- * load balancer (often 60 s) does: a request that is sent just as they close it would fail.
- */
-export const KEEP_ALIVE = { keepAlive: true, timeout: 30_000 } as const;
-
-/** Agent, credentials and certificates of a request. */
-export interface ConnectionOptions extends RequestOptions {
-  headers?: OutgoingHttpHeaders;
-}
-
-/** Provides agents and credentials for requests. */
-export interface ApiConnections {
-  /** Returns the options of a request. Watches have connections of their own, because they occupy them for minutes. */
-  optionsFor(purpose: 'request' | 'watch'): ConnectionOptions | Promise<ConnectionOptions>;
-  /** Called when the server rejected the credentials in these options: the next request gets the latest ones. */
-  renew(rejected: ConnectionOptions): void;
-  /** Closes all connections; pending requests fail. */
-  close(): void;
+/** A kubeconfig is invalid or unsupported. The message is one line for the user. */
+export class KubeconfigError extends Error {
+  override readonly name = 'KubeconfigError';
 }

@@ -22,12 +22,13 @@ interface ExecPlugin extends Fields {
   provideClusterInfo?: boolean;
 }
 
-/** Accepts a server without TLS, which has no certificate to verify. */
+/** Accepts a URL that ends in a slash, and a server without TLS, which has no certificate to verify. */
 export function adaptCluster(cluster: Cluster = {}): Cluster {
   const { server = '' } = cluster;
   const protocol = URL.parse(server)?.protocol ?? '';
   if (!/^https?:$/.test(protocol)) throw new Error(`server is not an http or https URL: ${server}`);
-  return protocol === 'http:' ? { ...cluster, 'insecure-skip-tls-verify': true } : cluster;
+  const verification = protocol === 'http:' && { 'insecure-skip-tls-verify': true };
+  return { ...cluster, ...verification, server: server.replace(/\/$/, '') };
 }
 
 /**
@@ -35,10 +36,15 @@ export function adaptCluster(cluster: Cluster = {}): Cluster {
  */
 const UNSUPPORTED = ['as-groups', 'as-uid', 'as-user-extra'];
 
-/** Describes the cluster to a credential plugin, in the variable that the plugin interface requires. */
+/**
+ * Hands `tokenFile` to the provider that follows such a file. Describes the cluster to a credential plugin, in the variable that
+ * the plugin interface requires.
+ */
 export function adaptUser(user: User, cluster: Cluster = {}): User {
   const unsupported = UNSUPPORTED.find((name) => name in user);
   if (unsupported !== undefined) throw new Error(`${unsupported} is not supported`);
+  const { tokenFile } = user;
+  if (tokenFile) return { ...user, token: '', 'auth-provider': { name: 'tokenFile', config: { tokenFile } } };
   if (user.exec === undefined) return user;
   const { apiVersion, env, provideClusterInfo } = user.exec;
   const spec = { interactive: false, ...(provideClusterInfo === true && { cluster: clusterInfo(cluster) }) };
@@ -57,9 +63,4 @@ function clusterInfo({ 'certificate-authority': file, extensions, ...info }: Clu
     ...(file && { 'certificate-authority-data': readFileSync(file).toString('base64') }),
     ...(config !== undefined && { config }),
   };
-}
-
-/** Makes the library read the token from a file each time that it needs it. */
-export function followTokenFile(user: object, file: string): void {
-  Object.defineProperty(user, 'token', { get: () => readFileSync(file, 'utf8').trim() });
 }

@@ -1,13 +1,9 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
+import { KubeConfig } from '@kubernetes/client-node';
 import { parse } from 'yaml';
-import type { ApiAccess } from './access.ts';
-import { adaptCluster, adaptUser, followTokenFile, type Cluster, type User } from './kubeconfig-adapters.ts';
-
-/** A kubeconfig is invalid or unsupported. The message is one line for the user. */
-export class KubeconfigError extends Error {
-  override readonly name = 'KubeconfigError';
-}
+import { KubeconfigError, type ApiAccess } from './access.ts';
+import { adaptCluster, adaptUser, type Cluster, type User } from './kubeconfig-adapters.ts';
 
 interface Context {
   cluster?: string;
@@ -31,21 +27,30 @@ interface Kubeconfig {
 }
 
 /**
- * Reads the access of a context, by default the current one, from kubeconfig files. Missing files are ignored; resolves to undefined
- * if all are missing. Rejects with KubeconfigError if a file is invalid or needs an unsupported feature.
+ * Reads the access of a context, by default the current one, from kubeconfig files. Missing files are ignored; returns undefined
+ * if all are missing. Throws KubeconfigError if a file is invalid or needs an unsupported feature.
  */
-export async function readKubeconfig(
-  files: readonly string[],
-  context?: string,
-): Promise<ApiAccess | undefined> {
+export function readKubeconfig(files: readonly string[], context?: string): ApiAccess | undefined {
   const found = files.filter((file) => existsSync(file));
   if (found.length === 0) return undefined;
   try {
-    return await accessOf(selectContext(found.map(readFile), context));
+    const { cluster, user, namespace } = selectContext(found.map(readFile), context);
+    const kubeconfig = load(cluster, user);
+    return { server: cluster.server ?? '', kubeconfig, ...(namespace !== undefined && { namespace }) };
   } catch (error) {
     const [line = ''] = (error as Error).message.split('\n');
     throw new KubeconfigError(`${found.join(', ')}: ${line}`, { cause: error });
   }
+}
+
+/** The kubeconfig of an access, or else one with its server, token and CA certificates. */
+export function kubeconfigOf({ kubeconfig, server, token, ca }: ApiAccess): KubeConfig {
+  if (kubeconfig !== undefined) return kubeconfig;
+  const authority =
+    ca &&
+    ('file' in ca ? { 'certificate-authority': ca.file } : { 'certificate-authority-data': btoa(ca.text) });
+  const user = token && ('file' in token ? { tokenFile: token.file } : { token: token.text });
+  return load({ server, ...authority }, user ?? {});
 }
 
 /** The entries that a context refers to. */
@@ -55,10 +60,7 @@ interface Selected {
   namespace: string | undefined;
 }
 
-async function accessOf({ cluster, user, namespace }: Selected): Promise<ApiAccess> {
-  // The library is loaded only here, because that takes half a second of CPU and 90 MB. An operator that runs in a
-  // cluster never needs it.
-  const { KubeConfig } = await import('./kube-config-class.ts');
+function load(cluster: Cluster, user: User): KubeConfig {
   const kubeconfig = new KubeConfig();
   const name = 'selected';
   const document = {
@@ -68,8 +70,7 @@ async function accessOf({ cluster, user, namespace }: Selected): Promise<ApiAcce
     users: [{ name, user: adaptUser(user, cluster) }],
   };
   kubeconfig.loadFromString(JSON.stringify(document));
-  for (const loaded of kubeconfig.users) if (user.tokenFile) followTokenFile(loaded, user.tokenFile);
-  return { server: cluster.server ?? '', kubeconfig, ...(namespace !== undefined && { namespace }) };
+  return kubeconfig;
 }
 
 /** Finds the entries of a context. As in kubectl, the first entry with a name counts. */

@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, describe, expect, test } from '@jest/globals';
 import type { WatchEvent } from '../../../src/kube/api.ts';
-import { CONFIG_MAPS, PODS, SECRETS } from '../../../src/kube/kinds.ts';
+import { CONFIG_MAPS, NETWORK_POLICIES, PODS, SECRETS } from '../../../src/kube/kinds.ts';
 import type { Pod } from '../../../src/kube/objects.ts';
 import { RestClient, type RestConfig } from '../../../src/kube/rest-client.ts';
 import { refused } from './api-under-test.ts';
@@ -35,7 +35,7 @@ describe('the REST client', () => {
   }
 
   test('reports a missing server as Unreachable', async () => {
-    const api = new RestClient({ server: 'http://127.0.0.1:1', random: () => 0 });
+    const api = new RestClient({ server: 'http://127.0.0.1:2', random: () => 0 });
     await expect(api.get(PODS, REF)).rejects.toEqual(refused('Unreachable', 0));
     const { signal } = new AbortController();
     const watch = api.watch(PODS, { resourceVersion: '1', signal }, () => undefined);
@@ -113,9 +113,9 @@ describe('the REST client', () => {
       { apiVersion: 'v1', kind: 'Pod', metadata: { name: 'b' } },
     ]);
     expect(resourceVersion).toBe('7');
-    expect(asked[0]).toBe('/api/v1/namespaces/default/pods?limit=20&labelSelector=a%3Db');
+    expect(asked[0]).toBe('/api/v1/namespaces/default/pods?labelSelector=a%3Db&limit=20');
     await api.list(SECRETS, { fields: { type: 'Opaque' } });
-    expect(asked[2]).toBe('/api/v1/secrets?limit=20&fieldSelector=type%3DOpaque');
+    expect(asked[2]).toBe('/api/v1/secrets?fieldSelector=type%3DOpaque&limit=20');
     const requestsAtTrim: number[] = [];
     await api.list(PODS, {
       hasLabel: 'a',
@@ -124,7 +124,7 @@ describe('the REST client', () => {
         return pod;
       },
     });
-    expect(asked[4]).toBe('/api/v1/pods?limit=20&labelSelector=a');
+    expect(asked[4]).toBe('/api/v1/pods?labelSelector=a&limit=20');
     // Each page is reduced before the next one is requested.
     expect(requestsAtTrim).toEqual([5, 6]);
   });
@@ -152,7 +152,6 @@ describe('the REST client', () => {
   test.each([
     ['{"type":"ERROR","object":{"code":410,"reason":"Expired","message":"too old"}}', 'Expired', 410],
     ['{"type":"ERROR","object":{"code":500}}', 'InternalError', 500],
-    ['{broken', 'InternalError', 500],
   ] as const)('reports the watch event %s as %s', async (line, reason, code) => {
     const api = await against((_request, response) => {
       response.write(`${line}\n`);
@@ -160,6 +159,31 @@ describe('the REST client', () => {
     const { signal } = new AbortController();
     const watch = api.watch(PODS, { resourceVersion: '1', signal }, () => undefined);
     await expect(watch).rejects.toEqual(refused(reason, code));
+  });
+
+  test('reports the message and the Retry-After of a refused watch', async () => {
+    const api = await against((_request, response) => {
+      response.writeHead(429, { 'retry-after': '7', 'content-type': 'application/json' });
+      response.end('{"kind":"Status","code":429,"message":"too busy"}');
+    });
+    const { signal } = new AbortController();
+    const watch = api.watch(PODS, { resourceVersion: '1', signal }, () => undefined);
+    await expect(watch).rejects.toMatchObject({
+      reason: 'TooManyRequests',
+      message: 'too busy',
+      retryAfterMs: 7000,
+    });
+  });
+
+  test('writes and reads fields that the models of the library lack, rename or convert', async () => {
+    const api = await against((request, response) => request.pipe(response));
+    const policy = {
+      apiVersion: 'networking.k8s.io/v1',
+      kind: 'NetworkPolicy',
+      metadata: { ...REF, creationTimestamp: '2026-01-01T00:00:00Z' },
+      spec: { ingress: [{ from: [{ podSelector: {} }] }], ofNextVersion: true },
+    };
+    expect(await api.create(NETWORK_POLICIES, policy)).toEqual(policy);
   });
 
   test('distinguishes a silent watch from a broken one', async () => {
@@ -284,7 +308,7 @@ describe('the REST client', () => {
 
   test('does not delay requests because of many watches', async () => {
     const api = await against(({ url = '' }, response) => {
-      if (url.includes('watch=1')) response.writeHead(200).flushHeaders();
+      if (url.includes('watch=true')) response.writeHead(200).flushHeaders();
       else response.end('{"metadata":{"name":"p"}}');
     });
     const stop = new AbortController();

@@ -2,6 +2,7 @@ import { describe, expect, it } from '@jest/globals';
 import type { KubeObject } from '../../../src/schema/resources/object-type.ts';
 import { KubeError, type KubeApi, type ResourceKind } from '../../../src/kube/api.ts';
 import {
+  apiVersionOf,
   CONFIG_MAPS,
   ENDPOINT_SLICES,
   NETWORK_POLICIES,
@@ -10,7 +11,6 @@ import {
   SECRETS,
   SERVICES,
 } from '../../../src/kube/kinds.ts';
-import { apiVersionOf } from '../../../src/kube/resource-path.ts';
 import { forbiddingApi } from '../../unit/operator/forbidding-api.ts';
 import { NAMESPACE } from '../../unit/operator/memory.ts';
 import { World } from './world.ts';

@@ -3,9 +3,10 @@ import { createServer, type RequestListener, type Server } from 'node:http';
 import type { AddressInfo, Socket } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
-import { findAccess } from '../../../src/kube/credentials/find-access.ts';
-import { HttpTransport } from '../../../src/kube/http-transport.ts';
+import { afterEach, beforeEach, describe, expect, jest, test } from '@jest/globals';
+import type { ApiAccess } from '../../../src/kube/credentials/access.ts';
+import { findAccess, type AccessOptions } from '../../../src/kube/credentials/find-access.ts';
+import { ObjectApi } from '../../../src/kube/object-api.ts';
 
 let home = '';
 beforeEach(() => {
@@ -36,41 +37,51 @@ function kubeconfig(file: string, { user = {}, cluster = {}, name = 'one' }: Giv
 }
 
 /** Writes the files of a ServiceAccount. */
-function serviceAccount(): { serviceAccountFolder: string } {
-  writeFileSync(join(home, 'token'), 'secret\n');
-  writeFileSync(join(home, 'namespace'), 'rehome-system');
-  return { serviceAccountFolder: home };
+function serviceAccount(): { root: string } {
+  const folder = join(home, 'var/run/secrets/kubernetes.io/serviceaccount');
+  mkdirSync(folder, { recursive: true });
+  writeFileSync(join(folder, 'token'), 'secret\n');
+  writeFileSync(join(folder, 'namespace'), 'rehome-system');
+  return { root: home };
+}
+
+/** What a process with only these variables finds. */
+function accessWith(options: AccessOptions, environment: Record<string, string>): ApiAccess | undefined {
+  const replaced = jest.replaceProperty(process, 'env', environment);
+  try {
+    return findAccess(options);
+  } finally {
+    replaced.restore();
+  }
 }
 
 const POD = { KUBERNETES_SERVICE_HOST: 'fd00::1', KUBERNETES_SERVICE_PORT: '6443' };
 
 describe('findAccess', () => {
-  test('resolves to undefined without a kubeconfig and outside a pod', async () => {
-    expect(await findAccess({}, { HOME: home })).toBeUndefined();
+  test('returns undefined without a kubeconfig and outside a pod', () => {
+    expect(accessWith({}, { HOME: home })).toBeUndefined();
   });
 
-  test('uses the ServiceAccount in a pod', async () => {
-    expect(await findAccess(serviceAccount(), { HOME: home, ...POD })).toEqual({
+  test('uses the ServiceAccount in a pod', () => {
+    expect(accessWith(serviceAccount(), { HOME: home, ...POD })).toMatchObject({
       server: 'https://[fd00::1]:6443',
-      token: { file: join(home, 'token') },
-      ca: { file: join(home, 'ca.crt') },
       namespace: 'rehome-system',
     });
   });
 
-  test('prefers the given file, then KUBECONFIG, then the ServiceAccount, then ~/.kube/config', async () => {
+  test('prefers the given file, then KUBECONFIG, then the ServiceAccount, then ~/.kube/config', () => {
     const pod = serviceAccount();
     kubeconfig('.kube/config', { name: 'config' });
     const [listed, named] = [kubeconfig('a', { name: 'listed' }), kubeconfig('b', { name: 'named' })];
-    const find = async (environment: Record<string, string>, options = {}): Promise<string | undefined> =>
-      (await findAccess({ ...pod, ...options }, { HOME: home, ...environment }))?.server;
-    expect(await find({ ...POD, KUBECONFIG: listed }, { kubeconfig: named })).toBe('https://named:6443');
-    expect(await find({ ...POD, KUBECONFIG: listed })).toBe('https://listed:6443');
-    expect(await find(POD)).toBe('https://[fd00::1]:6443');
-    expect(await find({})).toBe('https://config:6443');
+    const find = (environment: Record<string, string>, options = {}): string | undefined =>
+      accessWith({ ...pod, ...options }, { HOME: home, ...environment })?.server;
+    expect(find({ ...POD, KUBECONFIG: listed }, { kubeconfig: named })).toBe('https://named:6443');
+    expect(find({ ...POD, KUBECONFIG: listed })).toBe('https://listed:6443');
+    expect(find(POD)).toBe('https://[fd00::1]:6443');
+    expect(find({})).toBe('https://config:6443');
   });
 
-  test('merges the files in KUBECONFIG, of which the first takes precedence, and ignores missing ones', async () => {
+  test('merges the files in KUBECONFIG, of which the first takes precedence, and ignores missing ones', () => {
     const files = [
       join(home, 'none'),
       kubeconfig('a', { name: 'a' }),
@@ -79,9 +90,9 @@ describe('findAccess', () => {
     ];
     const environment = { HOME: home, KUBECONFIG: files.join(':') };
     const a = { server: 'https://a:6443', namespace: 'ns-a' };
-    expect(await findAccess({}, environment)).toMatchObject(a);
+    expect(accessWith({}, environment)).toMatchObject(a);
     const b = { server: 'https://b:6443', namespace: 'ns-b' };
-    expect(await findAccess({ context: 'b' }, environment)).toMatchObject(b);
+    expect(accessWith({ context: 'b' }, environment)).toMatchObject(b);
   });
 
   test.each([
@@ -89,24 +100,24 @@ describe('findAccess', () => {
     ['an unknown context', 'd', { context: 'x' }, /d: no context "x"$/],
     ['a field that would be ignored', 'd', {}, /d: as-groups is not supported$/],
     ['a syntax error', 'e', {}, /e: /],
-  ])('reports %s', async (_name, name, options, message) => {
+  ])('reports %s', (_name, name, options, message) => {
     kubeconfig('d', { user: { as: 'alice', 'as-groups': ['admins'] } });
     writeFileSync(join(home, 'e'), 'a: [');
-    const found = findAccess({ kubeconfig: join(home, name), ...options }, { HOME: home });
-    await expect(found).rejects.toThrow(message);
+    const find = (): unknown => accessWith({ kubeconfig: join(home, name), ...options }, { HOME: home });
+    expect(find).toThrow(message);
   });
 });
 
 describe('a request with a kubeconfig', () => {
   let server: Server | undefined;
-  let transport: HttpTransport | undefined;
+  let objects: ObjectApi | undefined;
   /** Authorization headers of the requests. */
   let seen: (string | undefined)[] = [];
   /** Authorization headers that get 401. */
   let rejected: string[] = [];
 
   afterEach(() => {
-    transport?.close();
+    objects?.credentials.close();
     server?.closeAllConnections();
     server?.close();
   });
@@ -117,8 +128,8 @@ describe('a request with a kubeconfig', () => {
     return `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
   }
 
-  /** A transport to a server that answers with the impersonated user and the number of its connection. */
-  async function client(user: object, cluster: object = {}): Promise<HttpTransport> {
+  /** A client of a server that answers with the impersonated user and the number of its connection. */
+  async function client(user: object, cluster: object = {}): Promise<ObjectApi> {
     [seen, rejected] = [[], []];
     const sockets: Socket[] = [];
     const url = await listen(({ headers, socket }, response) => {
@@ -129,12 +140,12 @@ describe('a request with a kubeconfig', () => {
       response.end(`${String(as)} ${sockets.indexOf(socket)}`);
     });
     const file = kubeconfig('f', { user, cluster: { server: url, ...cluster } });
-    const access = await findAccess({ kubeconfig: file }, { HOME: home });
-    transport = new HttpTransport({ server: url, ...access, random: () => 0 });
-    return transport;
+    const access = findAccess({ kubeconfig: file });
+    objects = new ObjectApi({ server: url, ...access, random: () => 0 });
+    return objects;
   }
 
-  const get = (from: HttpTransport): Promise<string> => from.request({ method: 'GET', path: '/' });
+  const get = (from: ObjectApi): Promise<string> => from.text('/');
 
   /** Writes a plugin that counts its runs and returns the number in its token. */
   function plugin(token = '$n'): string {

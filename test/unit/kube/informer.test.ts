@@ -34,7 +34,8 @@ describe('Informer', () => {
       selection: {},
       clock,
       random: () => 0,
-      onChange: ({ ref: { name }, before, after }) => {
+      onChange: ({ before, after }) => {
+        const name = (after ?? before)?.metadata.name ?? '';
         changes.push(`${name} ${before?.data?.['v'] ?? '-'} ${after?.data?.['v'] ?? '-'}`);
       },
       onRelist: (_plural, cause, found) => {
@@ -196,6 +197,30 @@ describe('Informer', () => {
     await clock.advance(60_000);
     expect(requests.lists).toBeGreaterThan(3);
     expect(requests.lists).toBeLessThan(12);
+  });
+
+  test('does not flood a server that ends each watch after a bookmark', async () => {
+    let watches = 0;
+    faulty.watch = (_kind, { resourceVersion }, onEvent): Promise<void> => {
+      watches++;
+      onEvent({ type: 'BOOKMARK', resourceVersion });
+      return new Promise((resolve) => {
+        clock.after(1, resolve);
+      });
+    };
+    informer.start();
+    await clock.advance(10_000);
+    expect(watches).toBe(20);
+  });
+
+  test('watches again at once whenever a quiet watch has ended after a minute', async () => {
+    informer.start();
+    for (let minute = 1; minute <= 5; minute++) {
+      await clock.advance(60_000);
+      memory.endWatches();
+    }
+    await write('a', '1');
+    expect(changes).toEqual(['a - 1']);
   });
 
   test('resumes after the requested pause when the server is overloaded', async () => {

@@ -1,6 +1,6 @@
 import { isPlainObject } from '../../../src/common/plain-object.ts';
 import { KubeError, type ResourceKind } from '../../../src/kube/api.ts';
-import { apiVersionOf } from '../../../src/kube/resource-path.ts';
+import { apiVersionOf } from '../../../src/kube/kinds.ts';
 import { memberOf, sameJson, type JsonObject, type StoredObject } from './json.ts';
 
 /** Returns the problems of an object, one text each; `old` is the object before a change. */

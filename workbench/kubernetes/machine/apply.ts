@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { KubeObject } from '../../../src/schema/resources/object-type.ts';
 import { KubeError, type KubeApi, type ResourceKind } from '../../../src/kube/api.ts';
-import { apiVersionOf } from '../../../src/kube/resource-path.ts';
+import { apiVersionOf } from '../../../src/kube/kinds.ts';
 import { ensureNamespace } from '../server/namespaces.ts';
 import { SERVED_KINDS } from '../server/served-kinds.ts';
 

@@ -1,8 +1,7 @@
 import { bareName, type CommandLine } from '../../../src/cli/command-line.ts';
 import type { ConsoleContext } from '../../../src/cli/console-context.ts';
 import { KubeError, type KubeApi } from '../../../src/kube/api.ts';
-import { PODS } from '../../../src/kube/kinds.ts';
-import { apiVersionOf } from '../../../src/kube/resource-path.ts';
+import { apiVersionOf, PODS } from '../../../src/kube/kinds.ts';
 import { POD_SIGNALS, type PodSignal } from '../server/pod-processes.ts';
 
 const DONE: Readonly<Record<PodSignal['signal'], string>> = {

@@ -1,4 +1,4 @@
-import { apiVersionOf } from '../../../src/kube/resource-path.ts';
+import { apiVersionOf } from '../../../src/kube/kinds.ts';
 import type { JsonObject } from '../api/json.ts';
 import { SERVED_KINDS, type ServedKind } from './served-kinds.ts';
 

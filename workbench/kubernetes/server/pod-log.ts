@@ -3,7 +3,7 @@ import type { ServerResponse } from 'node:http';
 import { KubeError, type KubeApi, type ObjectRef } from '../../../src/kube/api.ts';
 import { PODS } from '../../../src/kube/kinds.ts';
 import type { Pod } from '../../../src/kube/objects.ts';
-import { LineSplitter } from '../../../src/kube/line-splitter.ts';
+import { LineSplitter } from './line-splitter.ts';
 import { pause } from '../../until.ts';
 import type { PodProcesses } from './pod-processes.ts';
 import { isTrue } from './watch.ts';

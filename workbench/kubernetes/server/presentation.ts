@@ -1,5 +1,5 @@
 import type { KubeObject } from '../../../src/schema/resources/object-type.ts';
-import { apiVersionOf } from '../../../src/kube/resource-path.ts';
+import { apiVersionOf } from '../../../src/kube/kinds.ts';
 import type { ServedKind } from './served-kinds.ts';
 import { tableOf } from './tables/table.ts';
 

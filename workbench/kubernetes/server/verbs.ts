@@ -1,7 +1,7 @@
 import { parse } from 'yaml';
 import type { KubeObject } from '../../../src/schema/resources/object-type.ts';
 import { KubeError, type JsonPatchOperation, type Subresource } from '../../../src/kube/api.ts';
-import { apiVersionOf } from '../../../src/kube/resource-path.ts';
+import { apiVersionOf } from '../../../src/kube/kinds.ts';
 import { isPlainObject } from '../../../src/common/plain-object.ts';
 import { memberOf } from '../api/json.ts';
 import type { MemoryKubernetes } from '../api/memory-api.ts';
