@@ -22,7 +22,7 @@ export async function fileAt(path: string, name: string, spareBytes = Infinity):
     if (!before.isFile()) return { name, problem: 'is not a regular file' };
     if (before.size > MAX_FILE_BYTES)
       return { name, problem: `is larger than ${MAX_FILE_BYTES / 2 ** 20} MiB` };
-    if (bytesToRead(before.size) > spareBytes) return { name, problem: NO_MEMORY };
+    if (bytesToRead(before.size) > spareBytes) return { name, problem: NO_MEMORY, isPostponed: true };
     const bytes = await readFile(path);
     const { mtimeMs, size } = await stat(path);
     const isSame = mtimeMs === before.mtimeMs && size === bytes.length;

@@ -139,7 +139,10 @@ function shardPlan(world: Decisions, assignment: Assignment): Plan {
   const { due, againAtMs } = decideShardWrite(shard.resource.status, status, world.nowMs);
   if (!due) return { steps: [], againAtMs };
   const reason = status.pendingMove?.reason ?? status.conditions[0]?.message ?? '';
-  return { steps: [...shardEvents(shard, status), { type: 'shardStatus', name, status, reason }], againAtMs };
+  return {
+    steps: [...shardEvents(shard, status, world), { type: 'shardStatus', name, status, reason }],
+    againAtMs,
+  };
 }
 
 function writeCluster(status: ClusterStatus): Step {

@@ -44,6 +44,7 @@ export async function checkAccountFiles(
     if (!accounts) continue;
     const path = `listeners[${index}].accounts.file`;
     const read = await accountsAt(accounts, dirname(configFile), spareBytes);
+    if (read.isPostponed) continue;
     for (const message of read.problems.lines) problems.push({ path, code: 'CONFIG_VALUE', message });
     warnings.push(...read.warnings.lines);
     const listener = { name, isTrusted: trusted, hasDialing: dialing !== undefined };

@@ -34,6 +34,8 @@ export interface TakenOver {
   restored?: boolean;
   /** The records that the program does not hold yet; for `renew`, those that other pods had in a newer version. */
   records: ReplicatedRecord[];
+  /** Whether the pod of `previous` runs a later process by now. */
+  restarted?: boolean;
   /** The reason in words, for log, status and Event. */
   why: string;
 }

@@ -27,18 +27,26 @@ export class Evidence {
   }
 
   /** Why the newest known owner counts as dead; undefined if it does not, or if there is none. */
-  ownerDeath({ owner, ownerSinceMs, deafSinceAwakeMs }: ShardState): string | undefined {
+  ownerDeath(state: ShardState): string | undefined {
+    const { owner, deafSinceAwakeMs } = state;
     if (owner === undefined) return undefined;
     if (owner.pod === this.#core.pod)
-      return owner.boot === this.#core.boot ? undefined : `${owner.pod} has restarted`;
+      return this.ownerHasRestarted(state) ? `${owner.pod} has restarted` : undefined;
     const peer = this.#core.peers.get(owner.pod);
     if (peer === undefined) return this.#formerPeerDeath(owner.pod);
     if (this.#deafFor(deafSinceAwakeMs) >= (1 + DEAF_SHARE) * this.#core.settings.suspectAfterMs)
       return `${owner.pod} ${peer.streamWatch.isStuck ? 'cannot use its streams' : 'receives no probe responses'}`;
-    if (peer.boot !== owner.boot && isOlder(owner.boot, peer, ownerSinceMs))
-      return `${owner.pod} has restarted`;
+    if (this.ownerHasRestarted(state)) return `${owner.pod} has restarted`;
     if (peer.exitedAtMs > -Infinity && peer.boot !== owner.boot && peer.boot !== '') return undefined;
     return this.peerDeath(peer);
+  }
+
+  /** Whether the pod of the newest known owner runs a later process by now. */
+  ownerHasRestarted({ owner, ownerSinceMs }: ShardState): boolean {
+    if (owner === undefined) return false;
+    if (owner.pod === this.#core.pod) return owner.boot !== this.#core.boot;
+    const peer = this.#core.peers.get(owner.pod);
+    return peer !== undefined && peer.boot !== owner.boot && isOlder(owner.boot, peer, ownerSinceMs);
   }
 
   /** Whether the owner's process has closed its stream and refused a connection, in whichever site. */

@@ -101,7 +101,13 @@ export class Ownership {
     if (!store.isCurrent(this.#core.nowMs)) store.markAllStale();
     const former = state.tenure;
     const peers = [...this.#core.peers.values()].filter((peer) => peer.role === 'proxy');
-    state.tenure = new Tenure(state, attempt, new Set(peers.map((peer) => peer.pod)), this.#core.nowMs);
+    const restarted = this.#parts.evidence.ownerHasRestarted(state);
+    state.tenure = new Tenure(
+      state,
+      { ...attempt, restarted },
+      new Set(peers.map((peer) => peer.pod)),
+      this.#core.nowMs,
+    );
     if (former !== undefined && former.remote.inSync > 0)
       this.#core.emit({ kind: 'remoteCopies', shard: state.shard, ...state.tenure.remote, rttMs: 0 });
     if (former !== undefined && former.inSyncReported > 0)

@@ -78,7 +78,10 @@ export class Repair {
 }
 
 /** How this pod has got a shard. */
-interface Takeover extends Pick<TakenOver, 'firstEpoch' | 'inSync' | 'previous' | 'reason' | 'why'> {
+interface Takeover extends Pick<
+  TakenOver,
+  'firstEpoch' | 'inSync' | 'previous' | 'reason' | 'restarted' | 'why'
+> {
   /** The site of `previous`; '' if unknown. */
   previousSite: string;
   /** When an owner was last known to act for the shard. */
@@ -125,9 +128,14 @@ export class Tenure {
   announcedAtMs = -Infinity;
 
   /** The new owner still has to fetch the copies of the pods in `gather`. */
-  constructor(state: ShardState, attempt: Attempt, gather: Set<string>, nowMs: number) {
+  constructor(
+    state: ShardState,
+    attempt: Attempt & { restarted: boolean },
+    gather: Set<string>,
+    nowMs: number,
+  ) {
     const { tenure: former, copy, owner: previous, ownerSite: previousSite } = state;
-    const { epoch, inSync, reason, why } = attempt;
+    const { epoch, inSync, reason, restarted, why } = attempt;
     this.epoch = epoch;
     // An owner that renews before it has acted still has to report its takeover.
     this.takeover =
@@ -139,6 +147,7 @@ export class Tenure {
             previous,
             previousSite,
             inSync,
+            restarted,
             why,
             attendedAtMs: state.store.currentAtMs,
           };

@@ -1,5 +1,6 @@
 import type { TLSSocket } from 'node:tls';
 import { BoundedMap } from '../../common/bounded-map.ts';
+import { defined } from '../../common/defined.ts';
 import { formatHostPort } from '../../common/host-port.ts';
 import { CLOSED_BY_PEER } from '../../runtime/closed-by-peer.ts';
 import type { TlsFailure } from '../../schema/reports/pod-report.ts';
@@ -76,7 +77,7 @@ export class HandshakeFailures {
     return [...this.#failures]
       .filter(([, { atMs }]) => this.#nowMs() - atMs <= REPORTED_MS)
       .sort(([one], [other]) => (one < other ? -1 : 1))
-      .map(([, { target, address, why }]) => ({ target, address, why }));
+      .map(([, { target, address, why, code }]) => defined({ target, address, why, code }));
   }
 
   /** Follows a new connection to a server of a target. */
@@ -86,7 +87,9 @@ export class HandshakeFailures {
     const handshake = new ClientHandshake(socket, this.#nowMs, (why) => {
       if (this.#open.get(key) === handshake) this.#open.delete(key);
       this.#failures.delete(key);
-      if (why !== undefined) this.#failures.set(key, { target, address, why, atMs: this.#nowMs() });
+      const { code }: Partial<NodeJS.ErrnoException> = socket.errored ?? {};
+      if (why !== undefined)
+        this.#failures.set(key, defined({ target, address, why, code, atMs: this.#nowMs() }));
     });
     this.#open.set(key, handshake);
   }

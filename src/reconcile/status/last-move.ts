@@ -8,9 +8,6 @@ import type { ShardView } from '../views/shard-view.ts';
 import { knownMembers } from '../sites/site-reports.ts';
 import type { World } from '../views/world.ts';
 
-/** Words in the mesh's reason for a takeover that show that the owner's process has restarted in the same pod. */
-const RESTARTED = 'has restarted';
-
 /** The last change of owner: a new record if the owner has reported a takeover, otherwise the previous one with current counts. */
 export function lastMove(
   shard: ShardView,
@@ -76,12 +73,13 @@ function causeOf(
   world: World,
   draining: ReadonlyMap<string, MoveReason>,
 ): MoveReason {
-  const { why: reason } = takeover;
+  // A pod of 0.8 sends only the words. Release 0.10 removes this default.
+  const { why: reason, restarted = reason.includes('has restarted') } = takeover;
   if (takeover.claim !== 'handover' && hadOwner(shard, takeover) && isFullRestart(world))
     return { cause: 'PodRestarted', reason: ALL_RESTARTED };
   switch (takeover.claim) {
     case 'dead':
-      return { cause: reason.includes(RESTARTED) ? 'PodRestarted' : 'PodDied', reason };
+      return { cause: restarted ? 'PodRestarted' : 'PodDied', reason };
     case 'vacant':
       return { cause: hadOwner(shard, takeover) ? 'PodDied' : 'FirstPlacement', reason };
     case 'handover':

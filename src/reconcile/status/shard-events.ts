@@ -4,11 +4,12 @@ import type {
   MoveRecord,
   PendingMove,
 } from '../../schema/resources/dialog-shard.ts';
-import { ALL_RESTARTED } from './full-restart.ts';
+import { isFullRestart } from './full-restart.ts';
 import { callsLost } from './last-move.ts';
 import type { ObservedShard } from '../views/observed.ts';
 import type { ShardStatusWithoutVote } from './shard-status.ts';
 import type { ShardView } from '../views/shard-view.ts';
+import type { World } from '../views/world.ts';
 import { conditionIn } from './status.ts';
 import { eventStep, type EventSubject, type Step } from '../step.ts';
 
@@ -16,14 +17,14 @@ import { eventStep, type EventSubject, type Step } from '../step.ts';
 const FAILOVERS: readonly MoveCause[] = ['PodDied', 'PodRestarted'];
 
 /** The Events for everything that the new status of a shard changes. */
-export function shardEvents(shard: ShardView, after: ShardStatusWithoutVote): Step[] {
+export function shardEvents(shard: ShardView, after: ShardStatusWithoutVote, world: World): Step[] {
   const { resource } = shard;
   const about = subjectOf(resource);
   const before = resource.status;
   const record = after.lastMove;
   const isRecorded = record !== undefined && record.epoch !== before?.lastMove?.epoch;
   return [
-    ...(isRecorded ? recordEvents(about, shard, record) : []),
+    ...(isRecorded ? recordEvents(about, shard, record, world) : []),
     ...remoteEvents(about, before, after),
     ...finishEvents(about, before, after),
     ...pendingEvents(about, before, after, isRecorded),
@@ -45,13 +46,14 @@ function recordEvents(
   about: EventSubject,
   { name, arrival, resource }: ShardView,
   record: MoveRecord,
+  world: World,
 ): Step[] {
   const { cause, from, to, epoch, dialogs, reason } = record;
   const steps: Step[] = [];
   if (cause === 'FirstPlacement')
     steps.push(eventStep(about, 'FirstPlacement', `${to} owns ${name} in epoch ${epoch}: ${reason}`));
   // A restart of all pods gets one Event on the SipCluster, instead of one for each shard.
-  if (FAILOVERS.includes(cause) && reason !== ALL_RESTARTED) {
+  if (FAILOVERS.includes(cause) && !(cause === 'PodRestarted' && isFullRestart(world))) {
     const former = from === to ? 'its former process' : from;
     const note = `${to} took over ${name} from ${former} with ${dialogs} dialogs in epoch ${epoch}: ${reason}`;
     steps.push(eventStep(about, 'FailoverRecorded', note));

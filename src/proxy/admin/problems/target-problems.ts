@@ -8,7 +8,10 @@ import type { TargetTls } from '../../transport/target-tls.ts';
 import type { Finding } from './problem-list.ts';
 
 /** The TLS failures that no setting of the target can repair. */
-const CERTIFICATE_DATES = /^its certificate (?:has expired|is not yet valid)/;
+const CERTIFICATE_DATES: ReadonlySet<string | undefined> = new Set([
+  'CERT_HAS_EXPIRED',
+  'CERT_NOT_YET_VALID',
+]);
 const RENEW =
   "Have the operator of that server renew its certificate. If its dates are right, correct the clock of the pod's machine.";
 
@@ -55,12 +58,12 @@ function tlsProblems(failures: readonly TlsFailure[], servers: readonly TargetRe
       health !== 'down' &&
       !failures.some((each) => each.target === target && names.includes(each.address)),
   );
-  return failures.map(({ address, target, why }) => ({
+  return failures.map(({ address, code, target, why }) => ({
     kind: 'TlsFailing',
     subject: `${target} ${address}`,
     what: `TLS to ${address} of target ${target} fails: ${why}`,
     severity: working.some((server) => server.target === target) ? 'warning' : 'critical',
-    ...(CERTIFICATE_DATES.test(why) && { advice: { action: RENEW } }),
+    ...(CERTIFICATE_DATES.has(code) && { advice: { action: RENEW } }),
   }));
 }
 

@@ -3,7 +3,7 @@
 
 import { readdir } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
-import { fileAt, NO_MEMORY } from '../../../numbers/table-files.ts';
+import { fileAt } from '../../../numbers/table-files.ts';
 import type { TableFile } from '../../../numbers/read-table.ts';
 import { sharedClock } from '../../../runtime/clock.ts';
 import { jointState, FollowedFile, type FileState, type ReadFile } from '../../../runtime/followed-file.ts';
@@ -143,7 +143,7 @@ export class AccountFiles {
     isWanted: () => Promise<boolean>,
   ): Promise<void> {
     const { log } = this.#runtime;
-    const { files, isEmpty, problems, table, warnings } = await accountsAt(
+    const { files, isEmpty, isPostponed, problems, table, warnings } = await accountsAt(
       settings,
       this.#directory,
       spareBytes(PROCESS_MEMORY),
@@ -164,7 +164,7 @@ export class AccountFiles {
     } else if (error !== followed.problem) {
       log.error('invalid table of accounts', { code: 'ACCOUNT_TABLE', file: settings.file, error });
     }
-    if (error?.includes(NO_MEMORY) === true) followed.file.forget();
+    if (isPostponed) followed.file.forget();
     followed.problem = error;
     followed.isEmpty = isEmpty;
   }

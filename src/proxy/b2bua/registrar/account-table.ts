@@ -57,6 +57,8 @@ export interface ReadAccounts {
   readonly files: readonly AccountFileSurvey[];
   /** Whether the only problem is that all files are empty. */
   readonly isEmpty: boolean;
+  /** Whether a file waits for free memory. */
+  readonly isPostponed: boolean;
   readonly problems: TableProblems;
   readonly warnings: TableProblems;
 }
@@ -72,7 +74,7 @@ export async function readAccounts(files: readonly TableFile[], realm: string): 
     if (typeof csv === 'string') problem(0, csv);
     else await rows.read(file.name, csv, problem);
   }
-  return rows.finish();
+  return { ...rows.finish(), isPostponed: files.some((file) => 'isPostponed' in file) };
 }
 
 class AccountRows {
@@ -223,7 +225,7 @@ class AccountRows {
       );
   }
 
-  finish(): ReadAccounts {
+  finish(): Omit<ReadAccounts, 'isPostponed'> {
     for (const place of this.#duplicates.values())
       this.problems.add(
         place,

@@ -48,13 +48,14 @@ export class OwnerChanges {
    * taken over all calls.
    */
   takenOver(event: TakenOver, ready: () => void): void {
-    const { shard, epoch, reason, previous, restored, why } = event;
+    const { shard, epoch, reason, previous, restarted, restored, why } = event;
     const from = previous?.pod ?? '';
     const progress = new TakeoverProgress(this.#runtime, {
       shard,
       epoch,
       claim: reason,
       from,
+      restarted,
       restored,
       why,
     });

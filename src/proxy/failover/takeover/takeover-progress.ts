@@ -17,6 +17,8 @@ export interface TakeoverCause {
   claim: TakeoverReport['claim'];
   from: string;
   why: string;
+  /** Whether the pod `from` runs a later process by now. */
+  restarted?: boolean | undefined;
   /** Whether its records came from disk. */
   restored?: boolean | undefined;
 }
@@ -45,7 +47,7 @@ export class TakeoverProgress implements RehomeObserver {
     this.#runtime = runtime;
     this.#cause = cause;
     const from = cause.from === '' ? '' : ` from ${podNameOf(cause.from)}`;
-    const why = cause.why.replace(/^\S+ released the shard/, 'a planned handover');
+    const why = cause.claim === 'handover' ? 'a planned handover' : cause.why;
     this.text = `takes the call over${from} in epoch ${String(cause.epoch)} of shard ${cause.shard}: ${why}`;
     this.#startedMs = runtime.monotonicMs();
     this.#startedAtMs = runtime.wallMs() + runtime.clock.offsetMs();
@@ -57,7 +59,7 @@ export class TakeoverProgress implements RehomeObserver {
   }
 
   report(): TakeoverReport {
-    const { epoch, claim, from, shard, why } = this.#cause;
+    const { epoch, claim, from, restarted, shard, why } = this.#cause;
     return {
       shard,
       epoch,
@@ -69,6 +71,7 @@ export class TakeoverProgress implements RehomeObserver {
       rehomed: this.#rehomed,
       kept: this.#kept.size,
       lost: this.#lost,
+      ...(restarted !== undefined && { restarted }),
       ...(this.#cause.restored === true && { restored: true }),
       ...(this.#durationMs !== undefined && { durationMs: this.#durationMs }),
     };

@@ -1,6 +1,6 @@
 import { resolve } from 'node:path';
 import { readTable } from '../../../numbers/read-table.ts';
-import { filesOf, NO_MEMORY } from '../../../numbers/table-files.ts';
+import { filesOf } from '../../../numbers/table-files.ts';
 import { sharedClock, systemClock } from '../../../runtime/clock.ts';
 import { jointState, FollowedFile } from '../../../runtime/followed-file.ts';
 import { PROCESS_MEMORY } from '../../../runtime/memory-shares.ts';
@@ -55,7 +55,7 @@ export class TableReaders {
 
   async #read(numbers: NumbersConfig, source: string): Promise<void> {
     const files = await filesOf(numbers, this.#folderOf(numbers), spareBytes(PROCESS_MEMORY));
-    if (files.some((file) => 'problem' in file && file.problem === NO_MEMORY))
+    if (files.some((file) => 'isPostponed' in file))
       systemClock.after(RETRY_MS, () => this.#files.get(source)?.forget());
     const content = await readTable(files, orderOf(numbers));
     this.#tables.named(source)?.offer(content);

@@ -37,3 +37,16 @@ test.each([
   const world = { observed: { cluster: {} }, pods: [] } as unknown as World;
   expect(lastMove(shard, world, new Map())?.cause).toBe(cause);
 });
+
+test.each([
+  ['says so', { restarted: true, why: 'other words' }, 'PodRestarted'],
+  ['denies it', { restarted: false, why: 'edge-0 is silent' }, 'PodDied'],
+  ['runs 0.8, and has only the words', { why: 'edge-0 has restarted' }, 'PodRestarted'],
+])('whether a dead owner has restarted follows from a new owner that %s', (_, fields, cause) => {
+  const shard = {
+    arrival: { ...takeover(2), claim: 'dead', ...fields },
+    resource: {},
+  } as unknown as ShardView;
+  const world = { observed: { cluster: {} }, pods: [] } as unknown as World;
+  expect(lastMove(shard, world, new Map())?.cause).toBe(cause);
+});

@@ -2,7 +2,6 @@ import { expect, test } from '@jest/globals';
 import { clusterProblems } from '../../../../../src/proxy/admin/problems/cluster-problems.ts';
 import { ProblemList } from '../../../../../src/proxy/admin/problems/problem-list.ts';
 import { targetProblems } from '../../../../../src/proxy/admin/problems/target-problems.ts';
-import { handshakeErrorText } from '../../../../../src/proxy/transport/handshake-errors.ts';
 import { CallWorld } from '../../../../sim/calls/call-world.ts';
 
 async function watched() {
@@ -75,9 +74,7 @@ test.each([
   [['a'], 'critical'],
   [['a', 'b'], 'warning'],
 ])('an expired certificate at one of the servers %j is %s, and needs a renewal', (servers, severity) => {
-  const failures = [
-    { target: 't', address: 'a', why: handshakeErrorText({ code: 'CERT_HAS_EXPIRED', message: '' }) },
-  ];
+  const failures = [{ target: 't', address: 'a', why: 'expired', code: 'CERT_HAS_EXPIRED' }];
   expect(problemsWith({ failures, servers })).toMatchObject([
     { kind: 'TlsFailing', severity, advice: { action: expect.stringContaining('renew its certificate') } },
   ]);
