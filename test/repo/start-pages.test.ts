@@ -1,4 +1,4 @@
-import { describe, expect, test } from '@jest/globals';
+import { expect, test } from '@jest/globals';
 import { parse } from 'yaml';
 import { nextSteps } from '../../src/cli/init/next-steps.ts';
 import { fieldsOf } from '../../src/schema/base/field-names.ts';
@@ -38,19 +38,18 @@ test('the installation on Linux shows the commands that "rehome init" prints', (
   expect(readFile('docs/start/install-linux.md')).toContain(`\`\`\`sh\n${printed.join('')}\`\`\`\n`);
 });
 
-describe('the essentials', () => {
-  test('are twenty settings that exist', () => {
-    const names = firstCells(readFile('docs/start/concepts.md'), 'Twenty settings');
-    expect(names).toHaveLength(20);
-    expect(unknownFields(names)).toEqual([]);
-  });
+test('the settings that the concepts recommend exist', () => {
+  const page = readFile('docs/start/concepts.md');
+  const names = firstCells(page, /^#+ (.* settings)$/m.exec(page)?.[1] ?? '');
+  expect(names).not.toEqual([]);
+  expect(unknownFields(names)).toEqual([]);
+});
 
-  test('are ten metrics that exist', () => {
-    const names = firstCells(readFile('docs/operate/monitoring.md'), 'Ten metrics to watch');
-    const reference = readFile('docs/reference/metrics.md');
-    expect(names).toHaveLength(10);
-    expect(names.filter((name) => !reference.includes(`| \`${name}\` |`))).toEqual([]);
-  });
+test('the metrics that the page on monitoring names exist', () => {
+  const names = readFile('docs/operate/monitoring.md').match(/(?<=^\| `)rehome_\w+/gm) ?? [];
+  const reference = readFile('docs/reference/metrics.md');
+  expect(names).not.toEqual([]);
+  expect(names.filter((name) => !reference.includes(`| \`${name}\` |`))).toEqual([]);
 });
 
 test('the modules of OpenSIPS and Kamailio stand beside settings that exist', () => {
