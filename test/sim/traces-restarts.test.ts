@@ -182,3 +182,11 @@ test('Trace 31: a pod that got its copy later knows, too, that an old file is ou
   world.crash();
   expect(restart(world, ['A', standby], 0)).toEqual(['kept', 'new']);
 });
+
+test.each([true, false])('a takeover says whether the former owner has restarted (%s)', (restarted) => {
+  const world = withRecords();
+  world.node('A').crash(false);
+  if (restarted) world.node('A').start();
+  world.run(10 * SECOND_MS);
+  expect(world.effects(world.actor() ?? '', 'takenOver').at(-1)).toMatchObject({ reason: 'dead', restarted });
+});
