@@ -59,7 +59,7 @@ const COMMANDS = {
     '--runInBand',
     '--verbose',
     '--globalSetup',
-    '<rootDir>/test/kubernetes/load-images.ts',
+    '<rootDir>/test/kubernetes/global-setup.ts',
   ],
   bench: ['--no-warnings', 'test/bench/main.ts'],
   sim: [...THRIFTY, '--no-warnings', 'test/sim/main.ts'],

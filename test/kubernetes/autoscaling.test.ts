@@ -2,7 +2,7 @@ import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { until } from '../../workbench/until.ts';
 import { E2eCluster } from './e2e-cluster.ts';
 import { kubectl } from './kubectl.ts';
-import { startMetricsAdapter } from './metrics-adapter.ts';
+import { CALLS, CPU, startMetricsAdapter } from './metrics-adapter.ts';
 import { removeTools, signalPod } from './node-tools.ts';
 import { faultsWhile } from './scene.ts';
 
@@ -23,42 +23,46 @@ const AUTOSCALING = {
   },
 };
 
+let cluster: E2eCluster;
+let stopAdapter;
+/** `spec.replicas` at each read of the metric. */
+let sizes = [];
+
+async function start(metric, autoscaling) {
+  sizes = [];
+  cluster = await E2eCluster.start('autoscaling', { shards: 12, autoscaling });
+  stopAdapter = await startMetricsAdapter(cluster, metric, async () => {
+    sizes.push((await cluster.sipCluster()).spec.replicas);
+  });
+}
+
+async function stop() {
+  await stopAdapter?.();
+  await removeTools();
+  await cluster.stop();
+}
+
+/** The sizes that the cluster has had since a read, without repetitions. */
+const changesSince = (read) => sizes.slice(read).filter((size, index, all) => size !== all[index - 1]);
+
+async function untilSize(replicas) {
+  await until(() => sizes.at(-1) === replicas, SCALES_WITHIN_MS, `${replicas} replicas`).catch(
+    async (error) => {
+      const autoscaler = await kubectl('describe', 'hpa', '-n', cluster.namespace);
+      throw new Error(`${String(error)}\n${sizes.join()}\n${autoscaler}`, { cause: error });
+    },
+  );
+  await cluster.settled(replicas);
+}
+
+async function untilWindowsPassed() {
+  const reads = sizes.length + READS_OF_A_WINDOW;
+  await until(() => sizes.length >= reads, SCALES_WITHIN_MS, 'further reads of the metric');
+}
+
 describe('a cluster with a HorizontalPodAutoscaler on calls', () => {
-  let cluster: E2eCluster;
-  let stopAdapter;
-  /** `spec.replicas` at each read of the metric. */
-  const sizes = [];
-
-  beforeAll(async () => {
-    cluster = await E2eCluster.start('autoscaling', { shards: 12, autoscaling: AUTOSCALING });
-    stopAdapter = await startMetricsAdapter(cluster, async () => {
-      sizes.push((await cluster.sipCluster()).spec.replicas);
-    });
-  }, START_MS);
-
-  afterAll(async () => {
-    await stopAdapter?.();
-    await removeTools();
-    await cluster.stop();
-  }, START_MS);
-
-  /** The sizes that the cluster has had since a read, without repetitions. */
-  const changesSince = (read) => sizes.slice(read).filter((size, index, all) => size !== all[index - 1]);
-
-  async function untilSize(replicas) {
-    await until(() => sizes.at(-1) === replicas, SCALES_WITHIN_MS, `${replicas} replicas`).catch(
-      async (error) => {
-        const autoscaler = await kubectl('describe', 'hpa', '-n', cluster.namespace);
-        throw new Error(`${String(error)}\n${sizes.join()}\n${autoscaler}`, { cause: error });
-      },
-    );
-    await cluster.settled(replicas);
-  }
-
-  async function untilWindowsPassed() {
-    const reads = sizes.length + READS_OF_A_WINDOW;
-    await until(() => sizes.length >= reads, SCALES_WITHIN_MS, 'further reads of the metric');
-  }
+  beforeAll(() => start(CALLS, AUTOSCALING), START_MS);
+  afterAll(stop, START_MS);
 
   test(
     'grows from three to five pods in a wave of calls and shrinks again, and loses no call or request',
@@ -95,6 +99,32 @@ describe('a cluster with a HorizontalPodAutoscaler on calls', () => {
         expect(changesSince(firstRead)).toEqual([4]);
       });
       expect(faults).toEqual([]);
+    },
+    TIMEOUT_MS,
+  );
+});
+
+describe('a cluster with a HorizontalPodAutoscaler on CPU', () => {
+  /** The target is low, so that a small machine can make the load. */
+  const onCpu = { ...AUTOSCALING, targetCallsPerPod: 0, targetCPUUtilizationPercentage: 20, maxReplicas: 4 };
+
+  beforeAll(() => start(CPU, onCpu), START_MS);
+  afterAll(stop, START_MS);
+
+  test(
+    'grows in a wave of requests and shrinks again, and loses no call or request',
+    async () => {
+      const faults = await faultsWhile(
+        cluster,
+        { calls: 12, freshPerSecond: 0, talkEveryMs: 5000 },
+        async () => {
+          const wave = { calls: 100, freshPerSecond: 0, talkEveryMs: 400 };
+          expect(await faultsWhile(cluster, wave, () => untilSize(4))).toEqual([]);
+          await untilSize(3);
+        },
+      );
+      expect(faults).toEqual([]);
+      expect(changesSince(0)).toEqual([3, 4, 3]);
     },
     TIMEOUT_MS,
   );

@@ -5,35 +5,56 @@ import type { E2eCluster } from './e2e-cluster.ts';
 import { applyObjects, kubectl, kubectlWait, listObjects, tryKubectl } from './kubectl.ts';
 import { addressOfNode, addressTowards } from './nodes.ts';
 
-const GROUP = 'custom.metrics.k8s.io';
-const VERSION = 'v1beta2';
-const API_SERVICE = `${VERSION}.${GROUP}`;
-const ROOT = `/apis/${GROUP}/${VERSION}`;
 const AVAILABLE_WITHIN_SECONDS = 60;
 
-const RESOURCES = {
-  kind: 'APIResourceList',
-  apiVersion: 'v1',
-  groupVersion: `${GROUP}/${VERSION}`,
-  resources: [{ name: 'pods/rehome_dialogs', namespaced: true, kind: 'MetricValueList', verbs: ['get'] }],
+/** Stands in for Prometheus and prometheus-adapter: `rehome_dialogs` of the pods, as a custom metric. */
+export const CALLS = {
+  group: 'custom.metrics.k8s.io',
+  version: 'v1beta2',
+  resource: { name: 'pods/rehome_dialogs', kind: 'MetricValueList', verbs: ['get'] },
+  path: 'pods/*/rehome_dialogs',
+  kind: 'MetricValueList',
+  itemOf: callsOf,
+};
+
+/** Stands in for metrics-server: the CPU use of the pods, as their kubelets measure it. */
+export const CPU = {
+  group: 'metrics.k8s.io',
+  version: 'v1beta1',
+  resource: { name: 'pods', kind: 'PodMetrics', verbs: ['list'] },
+  path: 'pods',
+  kind: 'PodMetricsList',
+  itemOf: cpuOf,
 };
 
 /**
- * Stands in for Prometheus and prometheus-adapter: serves `rehome_dialogs` of a cluster's pods as a custom metric of Kubernetes, from this
- * machine. Resolves to a function that removes it. `onRead` is awaited each time that the autoscaler reads the metric.
+ * Serves a metric of a cluster's pods to Kubernetes, from this machine. Resolves to a function that removes it. `onRead` is awaited each
+ * time that the autoscaler reads the metric.
  */
-export async function startMetricsAdapter(cluster: E2eCluster, onRead: () => Promise<void>) {
+export async function startMetricsAdapter(
+  cluster: E2eCluster,
+  metric: typeof CALLS,
+  onRead: () => Promise<void>,
+) {
+  const { group, version } = metric;
+  const [apiVersion, apiService] = [`${group}/${version}`, `${version}.${group}`];
   const { namespace } = cluster;
   const address = await addressTowards(await addressOfNode(cluster.nodes[0]));
   const authority = new TestAuthority();
   const pem = pemIn(authority.issue('adapter', `DNS:adapter.${namespace}.svc`));
 
   async function answerTo({ pathname, searchParams }: URL) {
-    if (pathname === ROOT) return RESOURCES;
-    if (decodeURIComponent(pathname) !== `${ROOT}/namespaces/${namespace}/pods/*/rehome_dialogs`)
+    const resources = [{ ...metric.resource, namespaced: true }];
+    if (pathname === `/apis/${apiVersion}`)
+      return { kind: 'APIResourceList', apiVersion: 'v1', groupVersion: apiVersion, resources };
+    if (decodeURIComponent(pathname) !== `/apis/${apiVersion}/namespaces/${namespace}/${metric.path}`)
       return undefined;
     await onRead();
-    return metricValues(namespace, searchParams);
+    const pods = (await listObjects('pods', namespace)).filter(({ metadata }) =>
+      termsOf(searchParams, 'labelSelector').every(([key, value]) => metadata.labels?.[key] === value),
+    );
+    const items = await Promise.all(pods.map((pod) => metric.itemOf(pod, searchParams)));
+    return { kind: metric.kind, apiVersion, metadata: {}, items: items.filter(Boolean) };
   }
 
   const server = createServer(pem, async (request, response) => {
@@ -52,10 +73,10 @@ export async function startMetricsAdapter(cluster: E2eCluster, onRead: () => Pro
     {
       apiVersion: 'apiregistration.k8s.io/v1',
       kind: 'APIService',
-      metadata: { name: API_SERVICE },
+      metadata: { name: apiService },
       spec: {
-        group: GROUP,
-        version: VERSION,
+        group,
+        version,
         groupPriorityMinimum: 100,
         versionPriority: 100,
         service: { ...service, port: server.address().port },
@@ -68,10 +89,10 @@ export async function startMetricsAdapter(cluster: E2eCluster, onRead: () => Pro
     server.close();
     server.closeAllConnections();
     // No namespace can be deleted while an APIService does not answer.
-    await kubectl('delete', 'apiservice', API_SERVICE);
+    await kubectl('delete', 'apiservice', apiService);
   };
   try {
-    await kubectlWait(AVAILABLE_WITHIN_SECONDS, `apiservice/${API_SERVICE}`, '--for=condition=Available');
+    await kubectlWait(AVAILABLE_WITHIN_SECONDS, `apiservice/${apiService}`, '--for=condition=Available');
   } catch (error) {
     await stop();
     throw error;
@@ -79,30 +100,38 @@ export async function startMetricsAdapter(cluster: E2eCluster, onRead: () => Pro
   return stop;
 }
 
-/** For each pod that answers, the sum of its series that have the labels of the request. */
-async function metricValues(namespace: string, query: URLSearchParams) {
-  const termsOf = (name: string) =>
+function termsOf(query: URLSearchParams, name: string): string[][] {
+  return (
     query
       .get(name)
       ?.split(',')
-      .map((term) => term.split('=')) ?? [];
-  const pods = (await listObjects('pods', namespace)).filter(({ metadata }) =>
-    termsOf('labelSelector').every(([key, value]) => metadata.labels?.[key] === value),
+      .map((term) => term.split('=')) ?? []
   );
-  const items = pods.map(async ({ metadata: { name } }) => {
-    const path = `/api/v1/namespaces/${namespace}/pods/${name}:9090/proxy/metrics`;
-    const { stdout } = await tryKubectl('get', '--raw', path, '--request-timeout=5s');
-    const series = [...stdout.matchAll(/^rehome_dialogs\{(.*)\} (\d+)$/gm)].filter(([, labels]) =>
-      termsOf('metricLabelSelector').every(([key, value]) => labels.includes(`${key}="${value}"`)),
-    );
-    if (series.length === 0) return [];
-    return {
-      describedObject: { apiVersion: 'v1', kind: 'Pod', namespace, name },
-      metric: { name: 'rehome_dialogs' },
-      timestamp: new Date().toISOString(),
-      value: String(series.reduce((sum, [, , count]) => sum + Number(count), 0)),
-    };
-  });
-  const apiVersion = `${GROUP}/${VERSION}`;
-  return { kind: 'MetricValueList', apiVersion, metadata: {}, items: (await Promise.all(items)).flat() };
+}
+
+/** The sum of a pod's series that have the labels of the request; undefined if it does not answer. */
+async function callsOf({ metadata: { name, namespace } }, query: URLSearchParams) {
+  const path = `/api/v1/namespaces/${namespace}/pods/${name}:9090/proxy/metrics`;
+  const { stdout } = await tryKubectl('get', '--raw', path, '--request-timeout=5s');
+  const series = [...stdout.matchAll(/^rehome_dialogs\{(.*)\} (\d+)$/gm)].filter(([, labels]) =>
+    termsOf(query, 'metricLabelSelector').every(([key, value]) => labels.includes(`${key}="${value}"`)),
+  );
+  if (series.length === 0) return undefined;
+  return {
+    describedObject: { apiVersion: 'v1', kind: 'Pod', namespace, name },
+    metric: { name: 'rehome_dialogs' },
+    timestamp: new Date().toISOString(),
+    value: String(series.reduce((sum, [, , count]) => sum + Number(count), 0)),
+  };
+}
+
+/** The CPU use of a pod's container; undefined until its kubelet has measured it. */
+async function cpuOf({ metadata: { name, namespace, labels, uid }, spec }) {
+  if (spec.nodeName === undefined) return undefined;
+  const path = `/api/v1/nodes/${spec.nodeName}/proxy/stats/summary?only_cpu_and_memory=true`;
+  const { pods } = JSON.parse(await kubectl('get', '--raw', path));
+  const { cpu } = pods.find(({ podRef }) => podRef.uid === uid)?.containers?.[0] ?? {};
+  if (!cpu?.usageNanoCores) return undefined;
+  const containers = [{ name: 'proxy', usage: { cpu: `${cpu.usageNanoCores}n` } }];
+  return { metadata: { name, namespace, labels }, timestamp: cpu.time, window: '15s', containers };
 }

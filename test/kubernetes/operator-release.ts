@@ -31,7 +31,7 @@ export async function installOperator(): Promise<void> {
     '--set',
     'policy.hostNetwork=true',
     '--set-json',
-    'policy.secrets=["accounts","accounts-1","accounts-2","accounts-3"]',
+    'policy.secrets=["accounts","accounts-1","accounts-2","accounts-3","carrier","edge-tls","telnyx","trunk","twilio"]',
   );
   const deployments = ['deployment', '-n', OPERATOR_NAMESPACE, '-l', OPERATOR_SELECTOR];
   const rollout = ['rollout', 'status', ...deployments, `--timeout=${READY_WITHIN_SECONDS}s`];

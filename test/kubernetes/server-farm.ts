@@ -1,10 +1,10 @@
 import { readFileSync } from 'node:fs';
-import { build } from 'esbuild';
 import { parseAllDocuments } from 'yaml';
 import type { Pod } from '../../src/kube/objects.ts';
 import { pause, until } from '../../workbench/until.ts';
 import { E2eCluster, PUBLIC_PORT } from './e2e-cluster.ts';
 import { kubectl, kubectlWait, kubectlWith, listObjects } from './kubectl.ts';
+import { PROGRAM_VOLUMES, programsObject, running } from './program-files.ts';
 import type { Load, SeenCall } from './programs/callers.ts';
 import { readSettings } from './settings.ts';
 
@@ -13,7 +13,6 @@ const WITHIN_MS = 180_000;
 const LOOK_EVERY_MS = 1000;
 /** How long a change of the spec may take to reach the pods, which then have to probe the servers. */
 const APPLIED_MS = 4000;
-const VOLUMES = [{ name: 'programs', configMap: { name: 'programs' } }];
 
 /** The objects of the recipe, with only the image and the command of the servers filled in, and callers beside them. */
 export class ServerFarm {
@@ -31,9 +30,14 @@ export class ServerFarm {
     const { listeners, routes, targets } = spec;
     const cluster = await E2eCluster.start('servers', { spec: { listeners, routes, targets } });
     const servers = deployment.spec.template.spec;
-    servers.volumes = VOLUMES;
-    Object.assign(servers.containers[0], running('agent'));
-    const items = [await programs(), deployment, ...others, callersPod(servers, cluster.nodes[0])];
+    servers.volumes = PROGRAM_VOLUMES;
+    Object.assign(servers.containers[0], running('agent', readSettings().serverImage));
+    const items = [
+      await programsObject('agent', 'callers'),
+      deployment,
+      ...others,
+      callersPod(servers, cluster.nodes[0]),
+    ];
     const input = JSON.stringify({ apiVersion: 'v1', kind: 'List', items });
     await kubectlWith({ input }, 'apply', '--server-side', '-n', cluster.namespace, '-f', '-');
     await kubectlWait(WITHIN_MS / 1000, 'pod/callers', '-n', cluster.namespace, '--for=condition=Ready');
@@ -109,32 +113,11 @@ export class ServerFarm {
   }
 }
 
-async function programs(): Promise<object> {
-  const { outputFiles } = await build({
-    entryPoints: ['agent', 'callers'].map((name) => `test/kubernetes/programs/${name}.ts`),
-    bundle: true,
-    platform: 'node',
-    format: 'esm',
-    outdir: '/',
-    outExtension: { '.js': '.mjs' },
-    write: false,
-  });
-  const data = Object.fromEntries(outputFiles.map(({ path, text }) => [path.slice(1), text]));
-  return { apiVersion: 'v1', kind: 'ConfigMap', metadata: { name: 'programs' }, data };
-}
-
-/** The fields of a container that runs one of the programs. */
-function running(program: string): object {
-  return {
-    image: readSettings().serverImage,
-    command: ['node', `/programs/${program}.mjs`],
-    volumeMounts: [{ name: 'programs', mountPath: '/programs' }],
-  };
-}
-
 /** A pod like those of the servers, without their hook, on the node that the tests do not disturb. */
 function callersPod(servers: { containers: object[] }, nodeName: string): object {
-  const containers = [{ ...servers.containers[0], ...running('callers'), lifecycle: undefined }];
+  const containers = [
+    { ...servers.containers[0], ...running('callers', readSettings().serverImage), lifecycle: undefined },
+  ];
   return {
     apiVersion: 'v1',
     kind: 'Pod',

@@ -4,6 +4,8 @@ export interface Settings {
   image: string;
   /** `image` with another tag, for tests that change the image; '' skips them. */
   nextImage: string;
+  /** Image of the last release; '' skips the test of an upgrade. */
+  lastImage: string;
   /** Image with rtpengine; '' skips the tests of media relays. */
   relayImage: string;
   /** Image with Node, sh and curl; '' skips the tests of servers. */
@@ -34,6 +36,7 @@ export function readSettings(
   const settings: Settings = {
     image: text('REHOME_E2E_IMAGE', 'rehome:0.9.0'),
     nextImage: text('REHOME_E2E_NEXT_IMAGE'),
+    lastImage: text('REHOME_E2E_LAST_IMAGE'),
     relayImage: text('REHOME_E2E_RELAY_IMAGE'),
     serverImage: text('REHOME_E2E_SERVER_IMAGE'),
     archives: text('REHOME_E2E_ARCHIVES')
