@@ -45,7 +45,7 @@ export interface InformerParts {
   random: () => number;
   /** Called after all objects of a kind were listed. `found` is the number of changes that no watch had reported. */
   onRelist?: (plural: string, cause: RelistCause, found: number) => void;
-  /** Called for each failed list or watch. */
+  /** Called for each failed list or watch, and for an error of `onChange`. */
   onFailure?: (plural: string, error: unknown) => void;
 }
 
@@ -200,12 +200,17 @@ export class Informer<T extends KubeObject> {
 
   /** Reports a change. A different uid under the same name is reported as a deletion and a creation. */
   #changed(before: T | undefined, after: T | undefined): void {
-    const { onChange } = this.#options;
+    const { onChange, onFailure } = this.#options;
     if (this.#found !== undefined) this.#found++;
     if (after !== undefined) this.#replaced.delete(after);
     const isOther = before !== undefined && after !== undefined && before.metadata.uid !== after.metadata.uid;
-    if (isOther) onChange({ before, after: undefined });
-    onChange({ before: isOther ? undefined : before, after });
+    try {
+      if (isOther) onChange({ before, after: undefined });
+      onChange({ before: isOther ? undefined : before, after });
+    } catch (error) {
+      // An error during a list would stop the library's informer without an `error` event.
+      onFailure?.(this.plural, error);
+    }
   }
 
   #reportFailure(error: unknown): void {

@@ -36,6 +36,7 @@ describe('Informer', () => {
       random: () => 0,
       onChange: ({ before, after }) => {
         const name = (after ?? before)?.metadata.name ?? '';
+        if (name === 'fatal') throw new RangeError('a bug in the handler');
         changes.push(`${name} ${before?.data?.['v'] ?? '-'} ${after?.data?.['v'] ?? '-'}`);
       },
       onRelist: (_plural, cause, found) => {
@@ -111,6 +112,22 @@ describe('Informer', () => {
     await clock.advance(60_000);
     expect(relists).toEqual(['start 0', 'expired 2']);
     expect(changes).toEqual(['gone 1 -', 'replaced 1 -', 'replaced - 2']);
+  });
+
+  test('goes on watching after its handler has thrown during a second list', async () => {
+    informer.start();
+    await settled();
+    faulty.faults.lostRequest = 1;
+    memory.endWatches();
+    await clock.advance(1000);
+    await write('fatal', '1');
+    await write('a', '1');
+    memory.compact();
+    faulty.faults.lostRequest = 0;
+    await clock.advance(60_000);
+    await write('a', '2');
+    expect(relists).toEqual(['start 0', 'expired 2']);
+    expect(changes).toEqual(['a - 1', 'a 1 2']);
   });
 
   test('waits longer after each failure in a row, and recovers with the server', async () => {
