@@ -14,11 +14,18 @@ const LONGEST_PAUSE_MS = 60_000;
  */
 const QUOTA_PAUSE_MS = 2_000;
 
+/**
+ * A rejection that is repeated after this time is lasting. Until then, a quota may still count a deleted pod, and a new namespace may
+ * lack its ServiceAccount.
+ */
+const LASTING_MS = 10_000;
+
 /** A pod that the API server rejected. */
 interface RejectedPod {
   name: string;
   /** Message of the API server. */
   why: string;
+  isLasting?: true;
 }
 
 /**
@@ -30,6 +37,8 @@ export class RejectedPods {
   #backOffUntilMs = 0;
   #pauses = 0;
   #generation = 0;
+  /** Since when nothing has been under way that could end the rejections. */
+  #sinceMs = Infinity;
   #rejected: RejectedPod[] = [];
 
   /** The pods that were rejected at the last attempt. */
@@ -37,24 +46,34 @@ export class RejectedPods {
     return this.#rejected;
   }
 
-  /** Removes the creation of pods during a pause. */
-  filter(steps: readonly Step[], generation: number, nowMs: number): Step[] {
+  /** Takes the generation of the spec before a plan, and whether a pod is about to free its part of a quota. */
+  follow(generation: number, isPodLeaving: boolean): void {
     if (generation !== this.#generation) this.#reset();
     this.#generation = generation;
+    if (isPodLeaving && this.#rejected.some(({ why }) => isOverQuota(why))) this.#sinceMs = Infinity;
+  }
+
+  /** Removes the creation of pods during a pause. Rejections are forgotten when a plan needs no pod any more. */
+  filter(steps: readonly Step[], nowMs: number): Step[] {
+    if (!steps.some(({ type }) => type === 'createPod')) this.#reset();
     const isHeld = nowMs < this.#heldUntilMs;
     return isHeld ? steps.filter((step) => step.type !== 'createPod' && !isOfCreation(step)) : [...steps];
   }
 
   /** Evaluates performed steps; returns the pods that were rejected, at most as often as the back-off allows. */
   update(steps: readonly Step[], failed: readonly FailedStep[], nowMs: number): RejectedPod[] {
-    const refused = failed.flatMap(({ step, error }) =>
-      step.type === 'createPod' && isRejection(error) ? [{ name: step.name, why: error.message }] : [],
-    );
+    const refused = failed.flatMap(({ step, error }): RejectedPod[] => {
+      if (step.type !== 'createPod' || !isRejection(error)) return [];
+      // A webhook that does not answer may come back.
+      const isLasting = nowMs - this.#sinceMs >= LASTING_MS && error.reason !== 'InternalError';
+      return [{ name: step.name, why: error.message, ...(isLasting && { isLasting }) }];
+    });
     if (refused.length === 0) {
       if (steps.some(({ type }) => type === 'createPod')) this.#reset();
       return [];
     }
     this.#rejected = refused;
+    this.#sinceMs = Math.min(this.#sinceMs, nowMs);
     const isDue = nowMs >= this.#backOffUntilMs;
     if (isDue) this.#backOffUntilMs = nowMs + backOffMs(FIRST_PAUSE_MS, this.#pauses++, LONGEST_PAUSE_MS);
     const isQuota = refused.every(({ why }) => isOverQuota(why));
@@ -71,6 +90,7 @@ export class RejectedPods {
     this.#rejected = [];
     this.#heldUntilMs = this.#backOffUntilMs = 0;
     this.#pauses = 0;
+    this.#sinceMs = Infinity;
   }
 }
 

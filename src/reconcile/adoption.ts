@@ -5,7 +5,7 @@ import type { ObjectMeta, OwnerReference } from '../schema/resources/object-type
 import { isManagedByOperator } from '../schema/resources/recommended-labels.ts';
 import { areOwnKeys } from './config/key-rotation.ts';
 import { controllerReference, hasController, isOwnedBy, ownerReference } from './owner.ts';
-import type { Step } from './step.ts';
+import type { Step, StepOf } from './step.ts';
 import type { Observed } from './views/observed.ts';
 
 interface Named {
@@ -13,8 +13,15 @@ interface Named {
   metadata: ObjectMeta;
 }
 
+/** Puts the adoptions before the steps of a plan. No orphan is deleted, since only its adoption tells it from a user's copy. */
+export function withAdoptions(steps: readonly Step[], observed: Observed): Step[] {
+  const adoptions = adoptionSteps(observed);
+  const isAdopted = (uid: string): boolean => adoptions.some((each) => each.uid === uid);
+  return [...adoptions, ...steps.filter((step) => step.type !== 'deleteObject' || !isAdopted(step.uid))];
+}
+
 /** Makes the cluster the controller of its orphans, and an owner of the Secret with the keys that the operator has created for it. */
-export function adoptionSteps({ cluster, pods, shards }: Observed): Step[] {
+function adoptionSteps({ cluster, pods, shards }: Observed): StepOf<'adoptObject'>[] {
   const { keys = {}, keySecret, metadata, objects = [] } = cluster;
   const orphans = [
     ...objects,
@@ -50,6 +57,6 @@ function isOrphan({ kind, metadata }: Named, cluster: ObjectMeta): boolean {
   return kind === 'Pod' || isManagedByOperator(labels) || ANNOTATIONS.appliedHash.key in annotations;
 }
 
-function adoption({ kind, metadata: { name, uid = '' } }: Named, owner: OwnerReference): Step {
+function adoption({ kind, metadata: { name, uid = '' } }: Named, owner: OwnerReference): StepOf<'adoptObject'> {
   return { type: 'adoptObject', kind, name, uid, owner, reason: `adopting ${kind} ${name}` };
 }

@@ -1,5 +1,5 @@
 import { ANNOTATIONS } from '../schema/resources/annotations.ts';
-import { adoptionSteps, asAdopted } from './adoption.ts';
+import { asAdopted, withAdoptions } from './adoption.ts';
 import { budgetSteps } from './pods/evictions.ts';
 import type { ConditionView } from './status/cluster-conditions.ts';
 import { clusterEvents, rosterEvents } from './status/cluster-events.ts';
@@ -43,7 +43,7 @@ export function plan(observed: Observed, nowMs: number): Plan {
   if (observed.cluster.metadata.deletionTimestamp !== undefined)
     return statusOnly(observed, deletingStatus(observed, nowMs), nowMs);
   const { steps, againAtMs } = planForSpec(asAdopted(observed), nowMs);
-  return { steps: [...adoptionSteps(observed), ...steps], againAtMs };
+  return { steps: withAdoptions(steps, observed), againAtMs };
 }
 
 function planForSpec(observed: Observed, nowMs: number): Plan {

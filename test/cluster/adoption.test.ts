@@ -57,8 +57,11 @@ nightlyDescribe.each([3, 2])('a SipCluster of %i pods', (replicas) => {
     const backup = saved.map(asRestored);
     const entrance = (all) => all.find(({ kind, metadata }) => kind === 'Service' && metadata.name === name);
     entrance(backup).metadata.annotations.foreign = 'b';
-    await create(backup);
+    const copy = structuredClone(entrance(backup));
+    Object.assign(copy, { metadata: { ...copy.metadata, name: `${name}-copy` }, spec: { ports: [{ port: 1 }] } });
+    await create([copy, ...backup]);
     await untilManaged(name);
+    await fleet.kubectl('delete', 'service', copy.metadata.name);
     expect(addressesAndKeys(await objects())).toEqual(addressesAndKeys(saved));
     expect(await fleet.useAll(await fleet.hold(replicas))).toEqual([]);
 

@@ -7,6 +7,7 @@ import { hasController } from '../../reconcile/owner.ts';
 import type { StepOf } from '../../reconcile/step.ts';
 import { ANNOTATIONS } from '../../schema/resources/annotations.ts';
 import type { Json, KubeObject, ObjectMeta } from '../../schema/resources/object-type.ts';
+import { voteRecordName } from '../vote/vote-objects.ts';
 import { kindNamed } from './objects.ts';
 import { FIELD_MANAGER, type StepContext } from './step-context.ts';
 
@@ -34,6 +35,9 @@ export async function adoptObject(
     { op: 'add', path: '/metadata/ownerReferences', value: [...ownerReferences, owner] },
     ...(kindName === 'Service' || kindName === 'ConfigMap' ? fieldTakeover(live) : []),
   ];
+  // The operator is a new voter in the new cluster. Its former roster could outrank the first one of restored pods.
+  if (kindName === 'ConfigMap' && name === voteRecordName(owner.name))
+    operations.push({ op: 'add', path: '/data', value: {} });
   const adopted = await api
     .patch(kind, { namespace, name }, operations)
     .catch(ignoring('NotFound', 'Conflict'));
@@ -42,11 +46,12 @@ export async function adoptObject(
 
 /**
  * Takes the fields of a restored object from the tool that restored it, because server-side apply never removes a field that another
- * manager shares. The operator gets the ports and the data now, and its other fields with the apply that the cleared hash causes. Fields
- * that it does not apply, such as a reserved address, keep their values.
+ * manager shares. The operator gets the ports and the data now, and its other fields with the apply that the removed hash causes. Fields
+ * that it does not apply, such as a reserved address, keep their values. Without the hash, a Service that the spec does not have, such as a
+ * user's copy, is not deleted before its cluster.
  */
 function fieldTakeover(live: Managed): JsonPatchOperation[] {
-  const { annotations = {}, managedFields = [] } = live.metadata;
+  const { managedFields = [] } = live.metadata;
   const isOwn = managedFields.some((each) => each.manager === FIELD_MANAGER && each.operation === 'Apply');
   if (isOwn || managedFields.length === 0) return [];
   const sets = managedFields.map(({ fieldsV1 }) => fieldsV1 ?? {});
@@ -61,10 +66,9 @@ function fieldTakeover(live: Managed): JsonPatchOperation[] {
       'f:spec': ports && { 'f:ports': ports },
     },
   };
-  const { key } = ANNOTATIONS.appliedHash;
   return [
     { op: 'add', path: '/metadata/managedFields', value: [entry] },
-    ...(key in annotations ? annotationPatch(live, key, '') : []),
+    ...annotationPatch(live, ANNOTATIONS.appliedHash.key, undefined),
   ];
 }
 

@@ -1,7 +1,7 @@
 import type { RosterStatus } from '../../schema/resources/sip-cluster.ts';
 import type { PodView } from '../views/pod-view.ts';
 import { isLive, majorityOf } from '../views/roster-view.ts';
-import { startLimitMs } from '../views/start-limit.ts';
+import { mayBeSlow, startLimitMs } from '../views/start-limit.ts';
 import type { World } from '../views/world.ts';
 
 /** A node that runs several pods, and whose loss would cost the majority of the voters, or all pods of a site. */
@@ -40,8 +40,9 @@ export function replacementPod({ pods, observed, outdated }: World): PodView | u
   return pods.find((pod) => pod.name === name && !pod.dead && !outdated.has(pod));
 }
 
-/** Whether the new pod of a relocation is still starting, so that it must not be removed as surplus. After that, the other nodes are assumed to have no room. */
+/** Whether the new pod of a relocation is still starting, so that it must not be removed as surplus. One that gets no node in time shows that the other nodes have no room. */
 export function isReplacementStarting(world: World): boolean {
   const pod = replacementPod(world);
-  return pod !== undefined && !pod.ready && !world.clock.hasReached(pod.createdAtMs + startLimitMs(world));
+  if (pod === undefined || pod.ready) return false;
+  return mayBeSlow(pod, world) || !world.clock.hasReached(pod.createdAtMs + startLimitMs(world));
 }

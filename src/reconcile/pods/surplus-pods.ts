@@ -3,8 +3,8 @@ import { shardsOn, type World } from '../views/world.ts';
 import { countedPods, type Departures, type MoveReason } from './departures.ts';
 import { whyGivesWay } from './failed-successor.ts';
 import { planInPlace, type InPlace } from './in-place.ts';
-import { inRemovalOrder } from './removal-order.ts';
-import { standInSpec, successors } from './rollout-trial.ts';
+import { inRemovalOrder, isBeingRemoved } from './removal-order.ts';
+import { hasFailed, standInSpec, successors } from './rollout-trial.ts';
 import { isReplacementStarting, replacementPod } from './shared-node.ts';
 
 /**
@@ -27,14 +27,14 @@ export function removeSurplus(world: World, departures: Departures): InPlace | u
 }
 
 /**
- * While a mistake is uncorrected, no pod is removed for its template. New pods that do not serve give way to pods with the last good
+ * While a mistake is uncorrected, no pod is removed for its template. New pods that have failed give way to pods with the last good
  * template, and of the pods beyond `replicas`, the new ones go first.
  */
 function removeUntried(world: World, departures: Departures): void {
   const { draining } = departures;
   const fresh = standInSpec(world) === undefined ? [] : successors(world);
   for (const pod of fresh)
-    if (!pod.ready && !draining.has(pod.name) && shardsOn(pod, world) === 0)
+    if (hasFailed(pod, world) && !draining.has(pod.name) && shardsOn(pod, world) === 0)
       draining.set(pod.name, notReady(pod));
   removeExtra(world, countedPods(world, draining), departures);
 }
@@ -46,9 +46,9 @@ function needlessPods(world: World, counted: readonly PodView[]): Map<string, Mo
   return new Map([...furtherFailures(world, counted), ...spareStandIns(world, counted)]);
 }
 
-/** The old pods without a node that exceed `replicas`, as after the drain of a node was called off. */
+/** The old pods without a node that exceed `replicas`, as after the drain of a node was called off. A pod that is being removed needs its stand-in. */
 function spareStandIns(world: World, counted: readonly PodView[]): [string, MoveReason][] {
-  const old = counted.filter((pod) => world.outdated.has(pod));
+  const old = counted.filter((pod) => world.outdated.has(pod) && !isBeingRemoved(pod, world));
   const spare = old.filter(isUnschedulable).slice(0, Math.max(0, old.length - world.spec.replicas));
   return spare.map((pod) => [pod.name, scaledIn(world, pod)]);
 }
@@ -62,7 +62,7 @@ function furtherFailures(world: World, counted: readonly PodView[]): Map<string,
   const [only] = fresh.length === 1 ? fresh : [];
   const reason = only && whyGivesWay(only, world, counted);
   if (only && reason !== undefined) return new Map([[only.name, { cause: 'ScaleIn', reason }]]);
-  const failed = fresh.filter((pod) => !pod.ready && shardsOn(pod, world) === 0);
+  const failed = fresh.filter((pod) => hasFailed(pod, world) && shardsOn(pod, world) === 0);
   return new Map(
     inRemovalOrder(world, failed)
       .slice(0, fresh.length - 1)

@@ -7,7 +7,8 @@ import type { RosterMember, RosterStatus } from '../../schema/resources/sip-clus
 import { MAX_RESETS, resetsOf } from '../../common/epoch.ts';
 import { countsAsReplica, type MoveReason } from '../pods/departures.ts';
 import { compareText, sortedBy } from '../../common/order.ts';
-import { timeOf, type PodView } from '../views/pod-view.ts';
+import { isServed } from '../views/lease-gap.ts';
+import { isUnschedulable, timeOf, type PodView } from '../views/pod-view.ts';
 import {
   adoptedSinceMs,
   adopters,
@@ -21,7 +22,7 @@ import {
 import type { Step } from '../step.ts';
 import { shardsOn, type World } from '../views/world.ts';
 
-/** How long the first roster, and a reset, wait for pods that have not joined yet. */
+/** How long a roster waits for pods that have not joined yet. */
 const JOIN_TIMEOUT_MS = 10_000;
 
 /** The roster in force after this plan. */
@@ -86,7 +87,8 @@ function recordAdoption(world: World, idle: RosterPlan, present: RosterStatus): 
 
 /**
  * The members after the next change towards `target`; undefined if it is reached. Voters are added before others are
- * removed, so that their number never drops below the previous one. The operator is added first and removed last.
+ * removed, so that their number never drops below the previous one. The operator is added first and removed last. Only a pod that has
+ * ended leaves before the operator takes its place, so that no quorum depends on the operator's vote meanwhile.
  */
 function changeOne(
   world: World,
@@ -94,9 +96,11 @@ function changeOne(
   target: readonly RosterMember[],
 ): { members: RosterMember[]; reason: string } | undefined {
   const [added] = sortedBy(without(target, members), ({ pod, role }) => [role !== 'witness', pod]);
-  if (added !== undefined) return { members: [...members, added], reason: `adding ${nameOf(added)}` };
   const surplus = without(members, target);
-  const removed = sortedBy(surplus, (each) => [
+  const ended = surplus.filter((member) => hasEnded(world, member));
+  if (added !== undefined && (added.role !== 'witness' || ended.length === 0))
+    return { members: [...members, added], reason: `adding ${nameOf(added)}` };
+  const removed = sortedBy(added === undefined ? surplus : ended, (each) => [
     !isPresent(world, each),
     each.role !== 'witness',
     each.pod,
@@ -215,11 +219,23 @@ export function targetMembers(
   );
   const members = staying.map(memberOf);
   const desired = Math.max(world.spec.replicas, members.length);
+  const isVacant = isSuccessorLate(world) && world.shards.every((shard) => isServed(shard, world));
   for (const member of placeholders(world, present)) {
-    const isNeeded = members.length < desired || ownsShards(world, member);
+    const places = isVacant && hasEnded(world, member) ? Math.min(desired, PODS_WITH_WITNESS) : desired;
+    const isNeeded = members.length < places || ownsShards(world, member);
     if (isNeeded && !members.some(({ pod }) => pod === member.pod)) members.push(member);
   }
   return needsWitness(members.length) ? [...members, witness(world)] : members;
+}
+
+/**
+ * Whether a new pod will not vote soon. A pod that has ended then gives up its place as soon as its shards have new owners, because
+ * it raises the majority without ever voting again. Otherwise, it waits for its successor, which saves two changes of the roster.
+ */
+export function isSuccessorLate({ clock, observed, pods }: World): boolean {
+  const isLate = (pod: PodView): boolean =>
+    !pod.joined && !pod.terminating && (isUnschedulable(pod) || clock.hasReached(pod.createdAtMs + JOIN_TIMEOUT_MS));
+  return (observed.rejectedPods ?? []).length > 0 || pods.some(isLate);
 }
 
 /** Whether a pod can vote. */

@@ -1,6 +1,6 @@
 // Derives the conditions of a SipCluster, such as Ready, Quorum and Protected, from the decisions of a plan.
 
-import { answering, isLeavingSite } from '../sites/site-reports.ts';
+import { answering, isLeavingSite, votersHeardBy } from '../sites/site-reports.ts';
 import { whyHeld } from '../views/brake.ts';
 import {
   disagreement,
@@ -17,10 +17,10 @@ import { isServed } from '../views/lease-gap.ts';
 import { listed } from './listed.ts';
 import { unsettled, type Decisions } from '../shards/moves.ts';
 import { loadBalancerFinding } from './load-balancers.ts';
-import { rejectionText } from './pod-status.ts';
+import { isRejectedForGood, rejectionText } from './pod-rejections.ts';
 import type { Relocation } from '../pods/relocation.ts';
 import { rolloutFinding } from './rollout-condition.ts';
-import { isLive, majorityOf } from '../views/roster-view.ts';
+import { isLive, majorityOf, podOfMember } from '../views/roster-view.ts';
 import { sharedNode } from '../pods/shared-node.ts';
 import { siteFindings, votersFinding } from '../sites/site-conditions.ts';
 import { possibleStandbys } from '../shards/standbys.ts';
@@ -75,7 +75,10 @@ function readyFinding(world: World): Finding {
   const counted = `${ready} of ${spec.replicas} pods are ready`;
   const why = (texts: readonly string[]): string => (texts.length === 0 ? '' : `; ${listed(texts)}`);
   if (living.length < spec.replicas)
-    return unmet('PodsMissing', `${living.length} of ${spec.replicas} pods exist${why(absences(world))}`);
+    return unmet(
+      isRejectedForGood(world) ? 'PodsRejected' : 'PodsMissing',
+      `${living.length} of ${spec.replicas} pods exist${why(absences(world))}`,
+    );
   if (ready < spec.replicas)
     return unmet(
       living.some((pod) => !pod.joined) ? 'PodsStarting' : 'PodsUnready',
@@ -103,7 +106,45 @@ function troubleText(pod: PodView): string[] {
   return trouble === undefined ? [] : [`${pod.name}: ${trouble}`];
 }
 
+/** Whether the calls survive the loss of any one node: they need their replicas, and a quorum that elects their new owners. */
 function protectedFinding(world: Decisions): Finding {
+  const replicas = replicasFinding(world);
+  return replicas.status === 'True' ? (quorumRisk(world) ?? replicas) : replicas;
+}
+
+/** Why the loss of a node could cost the quorum; undefined if it cannot. */
+function quorumRisk(world: Decisions): Finding | undefined {
+  const quorum = quorumFinding(world);
+  if (quorum.status === 'False') return quorum;
+  const { left, voters } = reliableVoters(world);
+  const needed = majorityOf(voters);
+  if (left <= needed) {
+    const counted = `${left} of ${voters.length} voters remain, and ${needed} are needed`;
+    return unmet('VotersMissing', `the loss of a node could cost the quorum: ${counted}`);
+  }
+  if (world.spec.sites !== undefined) return undefined;
+  const spread = spreadFinding(world);
+  return spread.status === 'False' ? spread : undefined;
+}
+
+/**
+ * All voters, and how many of them are alive and stay. The operator's vote does not count while it only fills in for a pod, since the
+ * operator may run on the node of another voter.
+ */
+function reliableVoters(world: Decisions): { left: number; voters: readonly unknown[] } {
+  const { pods, roster, spec } = world;
+  if (spec.sites !== undefined)
+    return { left: Math.max(0, ...answering(pods).map(votersHeardBy)), voters: spec.sites.voters };
+  const voters = roster?.members ?? [];
+  const left = voters.filter((member) => {
+    const pod = podOfMember(world, member);
+    const stays = pod === undefined ? spec.replicas <= 2 : !pod.terminating && !isReadyButDead(pod, world);
+    return stays && isLive(world, member);
+  });
+  return { left: left.length, voters };
+}
+
+function replicasFinding(world: Decisions): Finding {
   const desired = possibleStandbys(world);
   const here = world.shards.filter(({ remote }) => remote === undefined);
   if (

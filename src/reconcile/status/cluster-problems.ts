@@ -9,6 +9,7 @@ import type { KindOfProblem } from '../../schema/reports/problem-kinds.ts';
 import { CONDITION_REASONS, type ConditionReason } from '../../schema/status/reasons.ts';
 import { presentPods } from '../views/evidence.ts';
 import type { PlacementView } from '../shards/assignment.ts';
+import { isSuccessorLate } from '../shards/rosters.ts';
 import { outsideTargetProblems } from './outside-targets.ts';
 import { waitProblems } from './pod-waits.ts';
 import { failureProblem } from '../pods/failed-successor.ts';
@@ -44,12 +45,14 @@ const OF_OPERATOR: Partial<Record<ConditionReason, Pick<KindOfProblem, 'cost' | 
   ObjectContested: OBJECT,
   LoadBalancerPending: OBJECT,
   PodsMissing: FEWER_PODS,
+  PodsRejected: { severity: 'warning', cost: 'No pod can be added or replaced.' },
   PodsUnready: FEWER_PODS,
   EvidenceDisagrees: FEWER_PODS,
   NodeHasMajority: {
     severity: 'warning',
     cost: 'If that node fails, the other pods cannot take its calls over.',
   },
+  VotersMissing: { severity: 'warning', cost: 'If a further node fails, its calls may not be taken over.' },
   OperatorPaused: { severity: 'warning', cost: 'No pod is created, drained or deleted.' },
 };
 
@@ -61,8 +64,13 @@ export function statusProblems(
   const statuses = presentPods(world).flatMap(({ reachable, report }) =>
     reachable && report ? [report.status] : [],
   );
-  // The additional pod of a rollout may have to share a node.
-  const lasting = findings.filter((each) => each?.reason !== 'NodeHasMajority' || world.outdated.size === 0);
+  const isRollingOut = findings.some((each) => each?.reason === 'RollingOut');
+  const lasting = findings.filter((each) =>
+    each?.reason === 'VotersMissing'
+      ? !isRollingOut && lacksPod(world)
+      : // The additional pod of a rollout may have to share a node.
+        each?.reason !== 'NodeHasMajority' || world.outdated.size === 0,
+  );
   const all = [...lasting, failingRollout(world)];
   const own = operatorProblems(all, world.observed.cluster.status?.problems, world.nowMs).map((problem) =>
     isLastingSharedNode(problem, world) ? { ...problem, severity: 'critical' as const } : problem,
@@ -75,6 +83,11 @@ export function statusProblems(
     ...outsideTargetProblems(world),
   ];
   return worstFirst([...found, ...mergedProblems(statuses)]).slice(0, MAX_LISTED);
+}
+
+/** Whether a cluster that has started lacks a pod, and no successor is about to vote. */
+function lacksPod(world: PlacementView): boolean {
+  return world.observed.cluster.status?.phase !== 'Starting' && isSuccessorLate(world);
 }
 
 /**

@@ -82,12 +82,3 @@ function startingReason({ node, object }: PodView): string {
   if (node === '') return 'it has no node yet';
   return object.podIP === '' ? 'it has no address yet' : 'it has not answered yet';
 }
-
-/** Which pods Kubernetes rejected, and why; undefined if there are none. */
-export function rejectionText({ observed }: World): string | undefined {
-  const { rejectedPods = [] } = observed;
-  const [first] = rejectedPods;
-  if (first === undefined) return undefined;
-  const names = rejectedPods.map(({ name }) => name).join(', ');
-  return `Kubernetes rejected ${names}: ${first.why}`;
-}

@@ -12,6 +12,7 @@ const STALLING: readonly ConditionReason[] = [
   'SpecInvalid',
   'MovesHeld',
   'RolloutStuck',
+  'PodsRejected',
   'PodsTooOld',
   'NumberTableRefused',
   'NameTaken',

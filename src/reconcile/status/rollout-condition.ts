@@ -1,7 +1,7 @@
 import { waitText } from '../../policy/leaving/may-leave.ts';
 import { addressWait } from '../network/address-changes.ts';
 import { presentPods } from '../views/evidence.ts';
-import { rejectionText } from './pod-status.ts';
+import { isRejectedForGood, rejectionText } from './pod-rejections.ts';
 import { isUnschedulable, troubleOf, type PodView } from '../views/pod-view.ts';
 import { faultyPods, isHalted, oldPods, watchedPods } from '../pods/rollout-trial.ts';
 import type { PlacementView } from '../shards/assignment.ts';
@@ -20,6 +20,7 @@ export function rolloutFinding(world: PlacementView): Finding {
     `${old.length} of ${presentPods(world).length} pods have an older template`,
     ...(faults.length > 0 ? faults : delays(world)),
   ].join('; ');
+  if (isRejectedForGood(world) && faults.length === 0) return unmet('PodsRejected', message);
   if (world.clock.hasReached(progressDeadlineAtMs(world))) return unmet('RolloutStuck', message);
   const hasGivenUp = world.inPlace?.state === 'blocked' && world.inPlace.hasGivenUp === true;
   return unmet(faults.length > 0 || hasGivenUp ? 'RolloutHalted' : 'RollingOut', message);
@@ -66,7 +67,7 @@ function delays(world: PlacementView): string[] {
  * should see that at once. The condition, which tools read, waits for the deadline, since a registry may come back.
  */
 export function failingRollout(world: PlacementView): Finding | undefined {
-  if (world.outdated.size === 0) return undefined;
+  if (world.outdated.size === 0 || isRejectedForGood(world)) return undefined;
   const troubles = startingPods(world).flatMap((pod) => {
     const trouble = troubleOf(pod);
     return trouble === undefined || isUnschedulable(pod) ? [] : `${pod.name}: ${trouble}`;

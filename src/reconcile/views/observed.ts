@@ -18,8 +18,8 @@ export interface Observed {
   takenNames?: string[];
   /** The UDP ports that pods of any SipCluster have at all addresses of their nodes. */
   udpHostPorts?: number[];
-  /** Pods that the API server rejected at the last attempt, and why. */
-  rejectedPods?: { name: string; why: string }[];
+  /** Pods that the API server rejected at the last attempt, and why. With `isLasting`, waiting will not help. */
+  rejectedPods?: { name: string; why: string; isLasting?: true }[];
   /** Other objects that the API server rejected at the last attempt, such as `Service edge`, and why. */
   rejectedObjects?: { name: string; why: string }[];
   /** Objects of the operator that another client keeps changing, such as `Service edge`. */

@@ -21,8 +21,8 @@ export const CLUSTER_CONDITIONS = {
   },
   Protected: {
     meaning:
-      'The calls of every shard have enough complete replicas: as many as `replication.factor` and the number of pods allow.',
-    action: 'If False: do not remove any pod. Some calls have fewer replicas than they should.',
+      'The calls of every shard have enough complete replicas: as many as `replication.factor` and the number of pods allow. The loss of any one node would leave a quorum.',
+    action: 'If False: do not remove any pod or node, and see the reason.',
   },
   Quorum: {
     meaning: 'A quorum of the voters is alive and has adopted the roster.',
@@ -134,6 +134,10 @@ export const CONDITION_REASONS = {
     meaning: 'There are fewer pods than `replicas`.',
     action: 'Wait. If it lasts, look at the Events of the SipCluster and its pods.',
   },
+  PodsRejected: {
+    meaning: 'Kubernetes keeps rejecting new pods because of a quota, a LimitRange or a policy. Waiting does not help.',
+    action: 'Do what the message says. The operator tries again within a minute, and at once after a change of the spec.',
+  },
   PodsUnready: {
     meaning: 'Pods have stopped accepting calls.',
     action: 'Look at the reason in `status.pods` and at the log of the pod.',
@@ -173,6 +177,10 @@ export const CONDITION_REASONS = {
     meaning: 'Too few voters are alive for a quorum.',
     action:
       'Restore the missing pods. If they are lost for good, set `sip.rehome.dev/new-roster`. With `sites`, restore the voters, or the network to them.',
+  },
+  VotersMissing: {
+    meaning: 'So few voters remain that the loss of one more could cost the quorum.',
+    action: 'Stop no further pod or node. Give the missing pod a node, or restore the missing voter; the condition Ready says what a pod waits for.',
   },
   MovingShards: { meaning: 'Owners are handing over shards.', action: 'Nothing.' },
   RehomingCalls: { meaning: 'New owners are re-homing the calls of their shards.', action: 'Nothing.' },

@@ -49,8 +49,12 @@ describe('pods that Kubernetes rejects', () => {
     await world.until(async () => {
       const { status } = await world.cluster();
       const ready = status?.conditions.find(({ type }) => type === 'Ready');
-      return ready?.reason === 'PodsMissing' && ready.message.includes('exceeded quota');
+      return ready?.status === 'False' && ready.message.includes('exceeded quota');
     }, 'the condition has the words of the quota');
+    await world.until(async () => {
+      const stalled = (await world.cluster()).status?.conditions.find(({ type }) => type === 'Stalled');
+      return stalled?.status === 'True' && stalled.message.includes('raise the ResourceQuota');
+    }, 'it is stalled');
     quota.isFull = false;
     await world.until(
       async () => (await world.cluster()).status?.phase === 'Ready',

@@ -5,10 +5,8 @@ import { SimObjects, type StoredShard } from '../../unit/reconcile/sim-objects.t
 import { World } from '../world.ts';
 import type { Conditions } from '../network.ts';
 import { SimOperator } from './sim-operator.ts';
-import { SimPod } from './sim-pod.ts';
+import { BAD_IMAGES, SimPod } from './sim-pod.ts';
 import { rfc3339 } from './wall-time.ts';
-
-const START_MS: [number, number] = [200, 1200];
 
 /** A simulated Kubernetes cluster with pods, API objects and operators. */
 export class SimCluster {
@@ -20,6 +18,12 @@ export class SimCluster {
   admittedNodes: readonly string[] | undefined;
   /** How long the readiness probe of a pod has to fail before its kubelet reports that. */
   probeFailsForMs = 0;
+  /** The time from the scheduling of a pod to the start of its process. */
+  startMs: [number, number] = [200, 1200];
+  /** Whether pods have a host port, so that a pod waits for a free node. */
+  hasOnePodPerNode = false;
+  /** The pods that were created since the last change of the spec; undefined in a scenario that does not note its changes. */
+  #fresh: Set<SimPod> | undefined;
   #uids = 0;
 
   constructor(
@@ -43,6 +47,11 @@ export class SimCluster {
     const operator = new SimOperator(this, `operator-${String(this.operators.length + 1)}`);
     this.operators.push(operator);
     return operator;
+  }
+
+  /** Notes a change of the spec. From the first one on, the operator must not delete a sound pod that it has created for that spec. */
+  noteChange(): void {
+    this.#fresh = new Set();
   }
 
   /** The leader that reaches the API. */
@@ -75,6 +84,7 @@ export class SimCluster {
   }
 
   observedPods(sentState: (uid: string) => string): ObservedPod[] {
+    this.#schedule();
     return this.pods.map((pod) => pod.observed(sentState(pod.metadata.uid)));
   }
 
@@ -84,7 +94,7 @@ export class SimCluster {
       case 'createPod':
         return this.#create(step);
       case 'deletePod':
-        this.pod(step.name, step.uid)?.delete();
+        this.#delete(step);
         return true;
       case 'setPodReady':
         this.pod(step.name, step.uid)?.setReady(step.ready);
@@ -165,16 +175,31 @@ export class SimCluster {
     if (this.pod(name) !== undefined) return false;
     const uid = `${(0x10000000 + ++this.#uids).toString(16)}-0000`;
     const creationTimestamp = rfc3339(this.world.nowMs);
-    const load = (node: string): number => this.pods.filter(({ nodeName }) => nodeName === node).length;
-    const [node = ''] = this.objects.nodes
-      .filter(({ unschedulable }) => !unschedulable)
-      .map(({ metadata }) => metadata.name)
-      .sort((a, b) => load(a) - load(b) || (a < b ? -1 : 1));
     const metadata = { ...object.metadata, name, uid, creationTimestamp };
-    const pod = new SimPod(this, metadata, { image: object.spec.containers[0].image, nodeName: node });
+    const pod = new SimPod(this, metadata, object.spec.containers[0].image);
     this.pods.push(pod);
-    pod.start(this.world.network.between(START_MS));
+    this.#fresh?.add(pod);
+    this.#schedule();
     return true;
+  }
+
+  #schedule(): void {
+    const load = (node: string): number => this.pods.filter(({ nodeName }) => nodeName === node).length;
+    for (const pod of this.pods.filter(({ nodeName }) => nodeName === '')) {
+      const [node] = this.objects.nodes
+        .filter(({ metadata, unschedulable }) => !unschedulable && !(this.hasOnePodPerNode && load(metadata.name) > 0))
+        .map(({ metadata }) => metadata.name)
+        .sort((a, b) => load(a) - load(b) || (a < b ? -1 : 1));
+      if (node !== undefined) pod.bind(node, this.world.network.between(this.startMs));
+    }
+  }
+
+  #delete({ name, reason, uid }: StepOf<'deletePod'>): void {
+    const pod = this.pod(name, uid);
+    if (pod === undefined) return;
+    if (this.#fresh?.has(pod) === true && !BAD_IMAGES.includes(pod.image))
+      throw new Error(`${name} is deleted, although it was created for this spec and is sound: ${reason}`);
+    pod.delete();
   }
 
   #createShard({ object }: StepOf<'createShard'>): void {

@@ -2,6 +2,7 @@ import type { ControlReport, ControlState, TakeoverReport } from '../../../src/s
 import { memberId } from '../../../src/schema/base/member-id.ts';
 import type { ObjectMeta } from '../../../src/schema/resources/object-type.ts';
 import type { ShardStatus } from '../../../src/schema/reports/pod-report.ts';
+import { PROBLEM_KINDS } from '../../../src/schema/reports/problem-kinds.ts';
 import { UNDERSTOOD_FIELDS } from '../../../src/schema/reports/understanding.ts';
 import type { MeshReport, ShardReport, TakenOver } from '../../../src/mesh/protocol/index.ts';
 import type { ObservedPod } from '../../../src/reconcile/views/observed.ts';
@@ -28,6 +29,9 @@ const NO_SECRET = {
   since: '',
 };
 
+const NO_FAILOVER = { kind: 'NoFailover', severity: 'critical', subject: '', what: 'no spare voter', since: '' };
+const UNSCHEDULED = { phase: 'Pending', podIP: '', unschedulable: 'NoRoom', trouble: 'it has no node' };
+
 /** What a pod sees of its cluster. */
 interface Surroundings {
   readonly world: World;
@@ -40,7 +44,10 @@ interface Surroundings {
 export class SimPod {
   metadata: ObjectMeta & { name: string; uid: string };
   readonly image: string;
-  readonly nodeName: string;
+  /** Empty while it waits for a node. */
+  nodeName = '';
+  /** Whether it fails its readiness probe for good. */
+  isSick = false;
   readonly member: string;
   readonly process: SimNode;
   /** Whether its object was deleted. */
@@ -62,20 +69,18 @@ export class SimPod {
   #handOver: ControlState['handOver'] = [];
   readonly #takeovers: TakeoverReport[] = [];
   #boot = '';
+  #scheduledAtMs: number | undefined;
+  /** When the pod last saw a voter to spare. */
+  #hadFailoverMs = 0;
   #deletedAtMs = Infinity;
   /** The last report of the mesh. */
   #seen: { clockMs: number; report: MeshReport } | undefined;
 
-  constructor(
-    cluster: Surroundings,
-    metadata: SimPod['metadata'],
-    { image, nodeName }: Pick<SimPod, 'image' | 'nodeName'>,
-  ) {
+  constructor(cluster: Surroundings, metadata: SimPod['metadata'], image: string) {
     const { world } = cluster;
     this.image = image;
     this.#world = world;
     this.metadata = metadata;
-    this.nodeName = nodeName;
     this.member = memberId(metadata.name, metadata.uid);
     this.#cluster = cluster;
     this.#readySinceMs = world.nowMs;
@@ -164,6 +169,13 @@ export class SimPod {
     this.start(afterMs);
   }
 
+  /** Gives the pod a node, on which its process starts after this time. */
+  bind(node: string, startsAfterMs: number): void {
+    this.nodeName = node;
+    this.#scheduledAtMs = EPOCH_MS + this.#world.nowMs;
+    this.start(startsAfterMs);
+  }
+
   start(afterMs: number): void {
     this.#world.network.after(afterMs, () => {
       if (this.process.process === 0 && !this.isGone && this.image !== BAD_IMAGES[0]) {
@@ -224,6 +236,7 @@ export class SimPod {
       readySinceMs: EPOCH_MS + this.#readySinceMs,
       ended: false,
       ...(this.image === BAD_IMAGES[0] && { trouble: 'its image cannot be pulled' }),
+      ...(this.nodeName === '' ? UNSCHEDULED : { scheduledAtMs: this.#scheduledAtMs }),
       report: up ? this.#report() : undefined,
       reportedAtMs: EPOCH_MS + this.#world.nowMs,
       unreachableSinceMs: up ? undefined : EPOCH_MS + this.#downSinceMs,
@@ -277,10 +290,13 @@ export class SimPod {
 
   #passesProbe(): boolean {
     const { voter, majorityAlive } = this.#mesh();
-    return voter && majorityAlive && this.#cordon === '' && this.image !== BAD_IMAGES[1];
+    return voter && majorityAlive && this.#cordon === '' && this.image !== BAD_IMAGES[1] && !this.isSick;
   }
 
   #updateReadiness(): void {
+    const { members, roster, voter } = this.#mesh();
+    const voting = members.filter((member) => member.alive && member.voter).length + Number(voter);
+    if (voting > roster.majority || roster.members <= 1) this.#hadFailoverMs = this.#world.nowMs;
     const passes = this.#passesProbe();
     if (passes) this.#probePassedMs = this.#world.nowMs;
     const ready = passes || this.#world.nowMs < this.#probePassedMs + this.#cluster.probeFailsForMs;
@@ -318,7 +334,10 @@ export class SimPod {
         unsettledReason: this.#reason,
         readiness: READINESS[this.#reason] ?? 'Unready',
         advertised: [],
-        problems: this.image === BAD_IMAGES[1] ? [NO_SECRET] : [],
+        problems: [
+          ...(this.image === BAD_IMAGES[1] ? [NO_SECRET] : []),
+          ...(this.#world.nowMs - this.#hadFailoverMs > PROBLEM_KINDS.NoFailover.afterMs ? [NO_FAILOVER] : []),
+        ],
         scarceTargets: this.#isAdmitted && missedBy.length > 0 ? [{ target: 'carrier', missedBy }] : [],
         draining: false,
         roster,

@@ -47,8 +47,8 @@ describe('pods that the API server rejects', () => {
         nowMs,
       );
       const dueAtMs = refused.dueAtMs(nowMs);
-      expect(refused.filter(STEPS, 0, dueAtMs - 1)).toEqual([SECRET]);
-      expect(refused.filter(STEPS, 0, dueAtMs)).toEqual(STEPS);
+      expect(refused.filter(STEPS, dueAtMs - 1)).toEqual([SECRET]);
+      expect(refused.filter(STEPS, dueAtMs)).toEqual(STEPS);
       return (dueAtMs - nowMs) / 1000;
     });
     expect(pauses).toEqual([1, 2, 4, 8, 16, 32, 60, 60]);
@@ -66,10 +66,32 @@ describe('pods that the API server rejects', () => {
 
   it('are created again at once when the spec has changed', () => {
     const refused = new RejectedPods();
-    refused.filter(STEPS, 1, 0);
+    refused.follow(1, false);
     refuse(refused, 0);
-    expect(refused.filter(STEPS, 1, 1)).toEqual([SECRET]);
-    expect(refused.filter(STEPS, 2, 1)).toEqual(STEPS);
+    expect(refused.filter(STEPS, 1)).toEqual([SECRET]);
+    refused.follow(2, false);
+    expect([refused.rejected, refused.filter(STEPS, 1)]).toEqual([[], STEPS]);
+  });
+
+  it.each([
+    ['a quota', quota, false, true],
+    ['a quota while a pod is leaving', quota, true, undefined],
+    ['a webhook that does not answer', new KubeError(500, 'InternalError', 'failed calling webhook'), false, undefined],
+  ])('are rejected for good after ten seconds, or not, by %s', (_, error, isPodLeaving, isLasting) => {
+    const refused = new RejectedPods();
+    const verdicts = [0, 9000, 10_000].map((nowMs) => {
+      refused.follow(0, isPodLeaving);
+      refused.update(STEPS, [{ step: CREATE, error }], nowMs);
+      return refused.rejected[0].isLasting;
+    });
+    expect(verdicts).toEqual([undefined, undefined, isLasting]);
+  });
+
+  it('are forgotten when no pod is needed any more', () => {
+    const refused = new RejectedPods();
+    refuse(refused, 0);
+    refused.filter([SECRET], 1);
+    expect(refused.rejected).toEqual([]);
   });
 
   it('are forgotten when a pod was created', () => {

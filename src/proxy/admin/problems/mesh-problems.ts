@@ -14,6 +14,13 @@ const BEING_REPLACED = {
   advice: { action: 'Nothing, if it is back within three minutes.' },
 } as const;
 
+const RESET_ROSTER = {
+  advice: {
+    action:
+      'Restore the missing pods, or the network to them (TCP and UDP). If they are off for good, give the SipCluster the annotation sip.rehome.dev/new-roster.',
+  },
+} as const;
+
 /** What keeps the cluster from surviving a failure, as this pod sees it. */
 export function meshProblems(
   report: MeshReport,
@@ -30,7 +37,7 @@ export function meshProblems(
   return [
     ...keyProblems(report.pod, withOtherKey),
     ...rosterProblems(report, config),
-    ...majorityProblems(report, isPlanned),
+    ...majorityProblems(report, config, isPlanned),
     ...members
       .filter(({ alive }) => !alive)
       .map((member) => downProblem(member, absences, report.majorityAlive)),
@@ -86,13 +93,15 @@ function rosterProblems({ members, pod: self, roster }: MeshReport, config: Sett
 }
 
 function majorityProblems(
-  { majorityAlive, members, roster, voter }: MeshReport,
+  { lists, majorityAlive, members, roster, voter }: MeshReport,
+  { managed }: Settings,
   isPlanned: boolean,
 ): Finding[] {
   const voting = members.filter((member) => member.alive && member.voter).length + Number(voter);
   const counted = `${voting} of ${roster.members} pods can vote, and ${roster.majority} are needed`;
   if (roster.members === 0) return [];
-  if (!majorityAlive) return [{ kind: 'NoMajority', what: `there is no quorum: ${counted}` }];
+  if (!majorityAlive)
+    return [{ kind: 'NoMajority', what: `there is no quorum: ${counted}`, ...(managed && !lists && RESET_ROSTER) }];
   // Whoever runs a single pod has chosen to do without failover.
   if (voting > roster.majority || roster.members === 1) return [];
   const which = voting < roster.members && !isPlanned ? 'a second failure' : 'the failure of a running pod';

@@ -81,6 +81,10 @@ describe('further Services', () => {
     const { metadata, ...rest } = servicesOf(cluster)['edge-tcp'] as Service;
     cluster.apply({ ...rest, metadata: { ...metadata, name: 'edge-0', annotations: {} } });
     cluster.apply({ ...rest, metadata: { ...metadata, name: 'edge-1', ownerReferences: [] } });
+    const forCopy = cluster.plan().steps.filter(({ name }) => name === 'edge-1');
+    expect(forCopy.map(({ type }) => type)).toEqual(['adoptObject']);
+    const ownerReferences = [{ ...metadata.ownerReferences[0], uid: 'other' }];
+    cluster.apply({ ...rest, metadata: { ...metadata, name: 'edge-1', ownerReferences } });
     cluster.change({ services: undefined, dns: undefined });
     cluster.settle();
     expect(Object.keys(servicesOf(cluster)).sort()).toEqual(['edge', 'edge-0', 'edge-1', 'edge-mesh']);

@@ -138,7 +138,24 @@ describe('a new pod keeps its node', () => {
   }
 
   test('if it is only slow', () => {
-    expect(isKept(failing({ sick: true }))).toBe(true);
+    const cluster = failing({ sick: true });
+    cluster.run(200);
+    expect(cluster.status.rollout.halted).toBeUndefined();
+    cluster.nowMs += 600_000;
+    expect(isKept(cluster)).toBe(true);
+  });
+
+  test('if it is only slow, while another new pod halts the rollout', () => {
+    const cluster = settled(GOOD);
+    const faults = [{ sick: true }, NO_IMAGE];
+    cluster.onCreate = (pod) => imageOf(pod) === BAD && Object.assign(pod, faults.shift());
+    cluster.change({ image: BAD });
+    cluster.kill('edge-0');
+    cluster.run(3);
+    const slow = newPodOf(cluster);
+    cluster.nodes.push(newNode('n4'));
+    cluster.run(100);
+    expect([cluster.status.rollout.halted, faults, newPodOf(cluster)]).toEqual([true, [], slow]);
   });
 
   test('if its trouble passes within a minute', () => {

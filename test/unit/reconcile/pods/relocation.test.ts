@@ -26,6 +26,15 @@ function drainedAndBack(prepare: (cluster: SimulatedCluster) => void = () => und
   return cluster;
 }
 
+it('a relocation waits for a new pod that takes three minutes to start', () => {
+  const cluster = drainedAndBack();
+  cluster.onCreate = (pod) => (pod.sick = true);
+  cluster.run(3 * MINUTE_TICKS);
+  for (const pod of cluster.pods) pod.sick = false;
+  cluster.settle();
+  expect([nodesOf(cluster), eventCounts(cluster).RelocationStarted]).toEqual([['n1', 'n2', 'n3'], 1]);
+});
+
 describe('after a rollout', () => {
   it.each([
     [false, 1],

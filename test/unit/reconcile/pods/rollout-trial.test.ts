@@ -133,6 +133,18 @@ describe.each([1, 0])('a rollout with maxSurge %i', (maxSurge) => {
     },
   );
 
+  test('is halted by a missing voter only if all pods are there', () => {
+    const problem = { ...PROBLEM, kind: 'NoFailover', subject: '' };
+    halt();
+    cluster.scheduler.full = ['n1', 'n2', 'n3'];
+    newPods()[0].problems = [problem];
+    cluster.run(1);
+    expect(cluster.status.rollout.halted).toBe(true);
+    cluster.kill(working()[0].metadata.name);
+    cluster.run(1);
+    expect(cluster.status.rollout.halted).toBeUndefined();
+  });
+
   test('is not halted by a warning', () => {
     begin();
     runWith({ ...PROBLEM, kind: 'ServerDown', severity: 'warning' }, 100);

@@ -24,7 +24,7 @@ const podView = (name: string, settling?: boolean): PodView =>
 
 /** The desired roster of three pods, one of which has this state. */
 function target(present: readonly string[], pods: readonly PodView[]): string[] {
-  const world = { pods, shards: [], spec: { replicas: 3 } } as unknown as World;
+  const world = { observed: {}, pods, shards: [], spec: { replicas: 3 } } as unknown as World;
   return targetMembers(world, new Map(), present.map(member)).map(({ pod }) => pod);
 }
 
@@ -106,4 +106,49 @@ test('a new pod replaces a dead one in the roster as soon as it can vote', () =>
 test('a voter stays in the roster when its process restarts', () => {
   const pods = [podView('a', true), podView('b'), podView('c')];
   expect(target(['a', 'b', 'c'], pods)).toEqual(['a', 'b', 'c']);
+});
+
+describe('the place of an evicted pod', () => {
+  const protection = ({ status }) => status.conditions.find(({ type }) => type === 'Protected');
+
+  function rostersIn(cluster, seconds: number): string[] {
+    const rosters = new Set<string>();
+    cluster.run(seconds, (_, planned) => {
+      checkPlan(cluster, planned);
+      rosters.add(members(cluster).join());
+    });
+    return [...rosters];
+  }
+
+  it('goes to the operator while its successor has no node, and the cluster is not Protected until then', () => {
+    const cluster = settled({ hostNetwork: true });
+    cluster.node('n1').unschedulable = true;
+    cluster.delete('edge-0');
+    expect(rostersIn(cluster, 15)).toEqual([
+      'edge-0,edge-1,edge-2',
+      'edge-1,edge-2',
+      'edge-1,edge-2,operator.cluster-uid',
+    ]);
+    expect(protection(cluster)).toMatchObject({ status: 'False', reason: 'VotersMissing' });
+    expect(cluster.status.problems.map(({ kind }) => kind)).toEqual(['VotersMissing']);
+    cluster.node('n1').unschedulable = false;
+    expect(rostersIn(cluster, 15).slice(1)).toEqual([
+      'edge-1,edge-2,edge-3,operator.cluster-uid',
+      'edge-1,edge-2,edge-3',
+    ]);
+    expect([protection(cluster).status, cluster.status.problems]).toEqual(['True', undefined]);
+  });
+
+  it('goes straight to a successor that starts at once', () => {
+    const cluster = settled();
+    cluster.kill('edge-0');
+    expect(rostersIn(cluster, 15).join()).not.toContain('operator');
+  });
+
+  it('is kept by a pod whose node is only cut off', () => {
+    const cluster = settled({ hostNetwork: true });
+    cluster.cutOff('edge-0');
+    expect(rostersIn(cluster, 30)).toEqual(['edge-0,edge-1,edge-2']);
+    expect(protection(cluster).status).toBe('False');
+  });
 });

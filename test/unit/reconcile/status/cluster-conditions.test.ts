@@ -15,6 +15,7 @@ describe('the condition Spread', () => {
     cluster.node('n1').unschedulable = true;
     cluster.settle();
     expect(spread(cluster)).toBe('False: edge-1, edge-3 run on node n2: its loss would cost the quorum');
+    expect(cluster.status.conditions.find(({ type }) => type === 'Protected').reason).toBe('NodeHasMajority');
   });
 
   it('is True while a majority would survive the loss of the node', () => {

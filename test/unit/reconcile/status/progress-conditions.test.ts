@@ -81,3 +81,28 @@ test('the missing Secret of a CDR receiver keeps the spec from being applied', (
   expect(applied).toMatchObject({ status: 'False', message: expect.stringContaining('Secret cdr-token') });
   expect(verdictOf(cluster)).toBe('InProgress');
 });
+
+test.each([
+  ['violates PodSecurity "baseline:latest": hostPort', 'pod-security.kubernetes.io/enforce'],
+  ['failed quota: limits: must specify limits.cpu for: proxy', 'that the ResourceQuota asks for'],
+  ['exceeded quota: pods, requested: pods=1', 'raise the ResourceQuota'],
+  ['Invalid value: "250m": must be less than or equal to cpu limit of 200m', 'fit the LimitRange'],
+  ['no PriorityClass with name gold was found', 'create what it refers to'],
+])('a lasting refusal "%s" fails a cluster that lacks a pod or rolls out, with its remedy', (why, remedy) => {
+  for (const disturb of [(cluster) => cluster.kill('edge-0'), (cluster) => cluster.change({ image: 'b' })]) {
+    const cluster = settled({ shards: 3 });
+    disturb(cluster);
+    const statusWith = (refusal) =>
+      plan({ ...cluster.observed(), rejectedPods: [refusal] }, cluster.nowMs).steps.find(
+        ({ type }) => type === 'clusterStatus',
+      ).status;
+    expect(verdictOf({ ...cluster, status: statusWith({ name: 'edge-3', why }) })).toBe('InProgress');
+    const { conditions, problems } = statusWith({ name: 'edge-3', why, isLasting: true });
+    expect(conditions.find(({ type }) => type === 'Stalled')).toMatchObject({
+      status: 'True',
+      reason: 'PodsRejected',
+      message: expect.stringContaining(remedy),
+    });
+    expect(problems.map(({ action }) => action).join()).not.toContain('Wait');
+  }
+});
