@@ -56,6 +56,44 @@ describe('the outcomes of re-homing', () => {
   });
 });
 
+describe('a request to the former pod, seconds after a planned move,', () => {
+  async function moved(count) {
+    const { calls, run, world } = await withCalls(count);
+    const formerTargets = calls.map(({ callee }) => callee.state.target);
+    for (const call of calls) world.move(call, 'B');
+    await run.run(5_000);
+    const send = async (index, method, isAstray) => {
+      const { callee } = calls[index];
+      const { target } = callee.state;
+      if (isAstray) callee.state.target = formerTargets[index];
+      if (method === 'BYE') callee.hangUp();
+      else callee.send(method);
+      callee.state.target = target;
+      await run.run(500);
+    };
+    return { send, isBlamed: () => problemsAt(world, 'B').join().includes('ContactIgnored') };
+  }
+
+  it('counts against its peer until the next one of its kind reaches the new pod', async () => {
+    const { isBlamed, send } = await moved(1);
+    await send(0, 'INFO', true);
+    await send(0, 'OPTIONS', false);
+    expect(isBlamed()).toBe(true);
+    await send(0, 'INFO', false);
+    expect(isBlamed()).toBe(false);
+  });
+
+  it.each([
+    ['INFO', false],
+    ['BYE', true],
+  ])('that is the only %s astray, among INFOs that arrive, blames the peer: %s', async (method, expected) => {
+    const { isBlamed, send } = await moved(3);
+    for (const index of [0, 1, 2]) await send(index, 'INFO', false);
+    await send(0, method, true);
+    expect(isBlamed()).toBe(expected);
+  });
+});
+
 describe('the check of re-homed calls', () => {
   it.each([
     ['OPTIONS', PLAIN_HABITS],

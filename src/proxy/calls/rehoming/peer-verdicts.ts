@@ -83,13 +83,20 @@ export function nextCanaryMs(all: readonly DatedOutcome[], leastMs: number): num
   return firstMs === undefined ? -Infinity : lastMs + Math.max(leastMs, 2 * (lastMs - firstMs));
 }
 
-/** Finds out whether a peer sends to former pods. A 200 or a hold is no proof of the opposite: some stacks misdirect only their BYE. */
+/** Finds out whether a peer sends to former pods. BYEs are also judged apart from other requests: some stacks misdirect only their BYE. */
 export function stalenessIn(all: readonly DatedOutcome[], sinceMs: number): Fault | undefined {
   const isStale = ({ result }: RehomeOutcome): boolean => result === 'stale';
-  const telling = all.filter(
-    ({ outcome }) => isStale(outcome) || outcome.hasStableContact || outcome.byeTo === outcome.pod,
+  const roundOf = (isTelling: (outcome: RehomeOutcome) => boolean): RehomeOutcome[] =>
+    lastRound(
+      all.filter(({ outcome }) => isTelling(outcome) || outcome.hasStableContact || outcome.byeTo === outcome.pod),
+      sinceMs,
+    );
+  const isByeAstray = (outcome: RehomeOutcome): boolean =>
+    isStale(outcome) && (outcome.byeTo !== '' ? outcome.byeTo !== outcome.pod : [outcome.pod, ''].includes(outcome.requestTo));
+  return (
+    faultOf(roundOf((outcome) => isStale(outcome) || outcome.requestTo === outcome.pod), isStale) ??
+    faultOf(roundOf(isByeAstray), isByeAstray)
   );
-  return faultOf(lastRound(telling, sinceMs), isStale);
 }
 
 /** Names the peer, what it has done, and the remedy. */

@@ -48,6 +48,8 @@ interface WatchedLeg extends DatedOutcome {
   readonly remoteTag: string;
   /** When the endpoint has accepted the re-home, by the wall clock; Infinity before that. */
   followedMs: number;
+  /** The method of the last request that the endpoint has sent to a former pod. */
+  strayMethod?: string;
   /** The pod that has handed the call over; undefined after a failover. */
   readonly formerPod: string | undefined;
   /** Whether the endpoint was still in the call when the re-home began. */
@@ -162,14 +164,18 @@ export class RehomedCall implements RequestWatcher {
 
   requested(leg: LegIndex, request: SipMessage, flow: Flow): void {
     const { listeners, runtime } = this.#parts;
-    const { followedMs, outcome } = this.#legs[leg];
+    const watched = this.#legs[leg];
+    const { followedMs, outcome } = watched;
     if (request.method === 'ACK' || followedMs === Infinity || this.#call.phase.name !== 'up') return;
     const isOwnUri = listeners.isOwnUri(request.requestUri);
     const pod = this.#addresseeOf(leg, flow, isOwnUri);
     const crossingMs = CROSSING_MS[outcome.isPlanned ? 'planned' : 'failover'];
     // A request with the new Request-URI is not stale at another pod, since a load balancer may have chosen that pod.
     const isStale = pod !== outcome.pod && !isOwnUri && runtime.wallMs() - followedMs >= crossingMs;
-    this.#noteRequest(leg, request, pod, isStale ? 'stale' : outcome.result);
+    if (isStale) watched.strayMethod = request.method;
+    // A request may cross a slow re-home by any time. The next one of its kind shows where the endpoint really sends.
+    const hasCrossed = outcome.result === 'stale' && pod === outcome.pod && request.method === watched.strayMethod;
+    this.#noteRequest(leg, request, pod, isStale ? 'stale' : hasCrossed ? 'followed' : outcome.result);
   }
 
   #noteRequest(leg: LegIndex, { method }: SipMessage, pod: string, result: FollowResult): void {
