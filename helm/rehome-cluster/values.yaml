@@ -23,8 +23,8 @@ spec:
   shards: 12
   podTemplate:
     resources:
-      # -- Resource requests of the pods. On a busy node, a pod without a CPU request may get no CPU time, and its peers then consider it dead.
-      requests: { cpu: 250m, memory: 256Mi }
+      # -- Resource requests of the pods. Default: those of the namespace's LimitRange, or else 250m of CPU and 256Mi of memory. On a busy node, a pod with a small CPU request may get no CPU time, and its peers then consider it dead.
+      requests: {}
   # -- Ports and transports for SIP on every pod. `sources` of a listener says who may call there; without it, only the targets on its side may. Many load balancers take either UDP or TCP: see `spec.service.protocols` and `spec.services`.
   listeners:
     - name: sip

@@ -147,9 +147,9 @@ podLabels: {}
 # -- Additional annotations of the pods.
 podAnnotations: {}
 
-# -- Resource requests and limits of the operator.
+# -- Resource requests and limits of the operator. Request as much CPU as a proxy does, or the operator loses its Lease on a busy node.
 resources:
-  requests: { cpu: 50m, memory: 192Mi }
+  requests: { cpu: 250m, memory: 192Mi }
   limits: { memory: 512Mi }
 
 # -- Required labels of the nodes for the operators.

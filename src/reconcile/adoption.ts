@@ -57,6 +57,9 @@ function isOrphan({ kind, metadata }: Named, cluster: ObjectMeta): boolean {
   return kind === 'Pod' || isManagedByOperator(labels) || ANNOTATIONS.appliedHash.key in annotations;
 }
 
-function adoption({ kind, metadata: { name, uid = '' } }: Named, owner: OwnerReference): StepOf<'adoptObject'> {
+function adoption(
+  { kind, metadata: { name, uid = '' } }: Named,
+  owner: OwnerReference,
+): StepOf<'adoptObject'> {
   return { type: 'adoptObject', kind, name, uid, owner, reason: `adopting ${kind} ${name}` };
 }

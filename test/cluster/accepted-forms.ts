@@ -124,9 +124,9 @@ export const ONLY_PARSER: readonly { what: string; change: Record<string, unknow
   },
   { what: 'an empty section', change: { calls: { keepAlive: null } }, why: 'no rule can see an empty value' },
   {
-    what: 'a malformed network',
-    change: { routes: [{ ...ROUTE, match: { source: ['300.1.1.1/8'] } }] },
-    why: 'a pattern cannot check addresses, and CEL can do it only since Kubernetes 1.31',
+    what: 'a malformed IPv6 network',
+    change: { routes: [{ ...ROUTE, match: { source: ['1::2::3/64'] } }] },
+    why: 'a pattern that checks IPv6 would be too long, and CEL can do it only since Kubernetes 1.31',
   },
   {
     what: 'a port above 65535',

@@ -58,7 +58,10 @@ nightlyDescribe.each([3, 2])('a SipCluster of %i pods', (replicas) => {
     const entrance = (all) => all.find(({ kind, metadata }) => kind === 'Service' && metadata.name === name);
     entrance(backup).metadata.annotations.foreign = 'b';
     const copy = structuredClone(entrance(backup));
-    Object.assign(copy, { metadata: { ...copy.metadata, name: `${name}-copy` }, spec: { ports: [{ port: 1 }] } });
+    Object.assign(copy, {
+      metadata: { ...copy.metadata, name: `${name}-copy` },
+      spec: { ports: [{ port: 1 }] },
+    });
     await create([copy, ...backup]);
     await untilManaged(name);
     await fleet.kubectl('delete', 'service', copy.metadata.name);

@@ -358,3 +358,23 @@ test.each(WRONG)('$chart rejects $values', async ({ chart, values, message }) =>
   expect(code).not.toBe(0);
   expect(stderr).toContain(message);
 });
+
+test.each([
+  [{}, {}],
+  [{ limits: { cpu: '2' } }, { cpu: '250m' }],
+  [
+    { limits: { memory: '1Gi' }, requests: { cpu: '1' } },
+    { cpu: '1', memory: '256Mi' },
+  ],
+  [{ requests: { cpu: null } }, {}],
+  [{ limits: { cpu: '2' }, requests: null }, undefined],
+])(
+  'with the resources %j, the chart requests %j, and leaves the rest to the operator',
+  async (given, requests) => {
+    const file = join(folder, 'resources.json');
+    writeFileSync(file, JSON.stringify({ spec: { podTemplate: { resources: given } } }));
+    const rendered = await outputOf(runTool(HELM, ['template', 'calls', 'helm/rehome-cluster', '-f', file]));
+    const { spec } = objectsIn(rendered).find(({ kind }) => kind === 'SipCluster');
+    expect([spec.podTemplate.resources.requests, parseSipClusterSpec(spec).ok]).toEqual([requests, true]);
+  },
+);

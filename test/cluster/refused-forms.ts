@@ -268,6 +268,18 @@ export const REFUSED: readonly RefusedForm[] = [
     says: 'unknown field "spec.replica"',
     at: 'spec.replica',
   },
+  ...['10.0.0.0/33', '300.1.1.1', '10.0.0', '10.0.0.1-10.0.0.9', '2001:db8::/129'].map((source) => ({
+    what: `the source ${source}`,
+    change: internal({ sources: [source] }),
+    says: 'should match',
+    at: 'spec.listeners[1].sources[0]',
+  })),
+  {
+    what: 'a duration with a mistyped unit',
+    change: { deletionWait: '5 minuts' },
+    says: 'should match',
+    at: 'spec.deletionWait',
+  },
   {
     what: 'a malformed duration',
     change: { deletionWait: 'soon' },

@@ -74,7 +74,20 @@ app.kubernetes.io/component: voter
 
 {{/* `spec` of the SipCluster, with the media relays of the chart as a target, and without what an autoscaler sets. */}}
 {{- define "rehome-cluster.spec" -}}
-{{- $spec := .Values.spec }}
+{{- $spec := deepCopy .Values.spec }}
+{{- $resources := (($spec.podTemplate).resources) | default dict }}
+{{- if hasKey $resources "requests" }}
+{{- /* Kubernetes would take a limit for the request. A request of null asks for that. */}}
+{{- range $name, $default := dict "cpu" "250m" "memory" "256Mi" }}
+{{- if not (hasKey $resources.requests $name) }}
+{{- if get ($resources.limits | default dict) $name }}
+{{- $_ := set $resources.requests $name $default }}
+{{- end }}
+{{- else if kindIs "invalid" (index $resources.requests $name) }}
+{{- $_ := unset $resources.requests $name }}
+{{- end }}
+{{- end }}
+{{- end }}
 {{- if (.Values.autoscaling).enabled }}
 {{- $spec = omit $spec "replicas" }}
 {{- end }}
@@ -85,7 +98,7 @@ app.kubernetes.io/component: voter
 {{- $service = set $service "namespace" . }}
 {{- end }}
 {{- $target := dict "name" "relays" "service" $service "mediaRelays" .settings }}
-{{- $spec = set (deepCopy $spec) "targets" (append (default list $spec.targets) $target) }}
+{{- $spec = set $spec "targets" (append (default list $spec.targets) $target) }}
 {{- end }}
 {{- end }}
 {{- toYaml $spec }}

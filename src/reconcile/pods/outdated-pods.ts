@@ -7,6 +7,7 @@ import { settingsOfPods } from '../config/pod-settings.ts';
 import { peerPorts } from '../network/peer-ports.ts';
 import { withPortsInUse } from '../network/ports-in-use.ts';
 import { lacksPartOf } from './missing-parts.ts';
+import { withDefaultRequests } from './pod-resources.ts';
 import { podObject } from './pod-template.ts';
 import type { PodView } from '../views/pod-view.ts';
 import { restartHash } from './restart-hash.ts';
@@ -30,9 +31,10 @@ export function hasFixedSettings(pod: PodView, spec: SipClusterSpec): boolean {
   return pod.report !== undefined && !followsSettings(pod, spec);
 }
 
-/** Whether a pod must be replaced for a spec. */
+/** Whether a pod must be replaced for a spec. One that names the default requests is as good as one that has got them. */
 export function needsReplacement(pod: PodView, spec: SipClusterSpec): boolean {
-  if (restartHashOf(pod) !== restartHash(spec)) return true;
+  if (![spec, withDefaultRequests(spec)].some((each) => restartHash(each) === restartHashOf(pod)))
+    return true;
   return !hasStartedWith(pod, spec) && hasFixedSettings(pod, spec);
 }
 

@@ -234,7 +234,9 @@ export function targetMembers(
  */
 export function isSuccessorLate({ clock, observed, pods }: World): boolean {
   const isLate = (pod: PodView): boolean =>
-    !pod.joined && !pod.terminating && (isUnschedulable(pod) || clock.hasReached(pod.createdAtMs + JOIN_TIMEOUT_MS));
+    !pod.joined &&
+    !pod.terminating &&
+    (isUnschedulable(pod) || clock.hasReached(pod.createdAtMs + JOIN_TIMEOUT_MS));
   return (observed.rejectedPods ?? []).length > 0 || pods.some(isLate);
 }
 

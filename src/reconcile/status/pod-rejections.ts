@@ -6,14 +6,18 @@ const REMEDIES: readonly (readonly [RegExp, string])[] = [
     /violates PodSecurity/,
     'label the namespace with pod-security.kubernetes.io/enforce=privileged, or remove from the spec what the policy names',
   ],
-  [/exceeded quota/, 'raise the ResourceQuota, lower podTemplate.resources, or in a rollout set rollout.maxSurge: 0'],
+  [
+    /exceeded quota/,
+    'raise the ResourceQuota, lower podTemplate.resources, or in a rollout set rollout.maxSurge: 0',
+  ],
   [/failed quota/, 'set the values that the ResourceQuota asks for in podTemplate.resources'],
   [
     /usage per (Container|Pod)|limit to request ratio|must be less than or equal to \w+ limit/,
     'set requests and limits in podTemplate.resources that fit the LimitRange of the namespace',
   ],
 ];
-const OTHER_REMEDY = 'correct podTemplate, create what it refers to, or change the policy that rejects the pod';
+const OTHER_REMEDY =
+  'correct podTemplate, create what it refers to, or change the policy that rejects the pod';
 
 /** Whether waiting will not make Kubernetes accept the pods that it has rejected. */
 export function isRejectedForGood({ observed }: World): boolean {

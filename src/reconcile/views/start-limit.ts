@@ -15,5 +15,7 @@ export function startLimitMs({ spec }: World): number {
  */
 export function mayBeSlow(pod: PodView, { clock, spec }: World): boolean {
   if (pod.node === '' || troubleOf(pod) !== undefined) return false;
-  return !clock.hasReached(pod.startedAtMs + (spec.rollout.progressDeadlineMs ?? DEFAULT_PROGRESS_DEADLINE_MS));
+  return !clock.hasReached(
+    pod.startedAtMs + (spec.rollout.progressDeadlineMs ?? DEFAULT_PROGRESS_DEADLINE_MS),
+  );
 }

@@ -135,8 +135,10 @@ export const CONDITION_REASONS = {
     action: 'Wait. If it lasts, look at the Events of the SipCluster and its pods.',
   },
   PodsRejected: {
-    meaning: 'Kubernetes keeps rejecting new pods because of a quota, a LimitRange or a policy. Waiting does not help.',
-    action: 'Do what the message says. The operator tries again within a minute, and at once after a change of the spec.',
+    meaning:
+      'Kubernetes keeps rejecting new pods because of a quota, a LimitRange or a policy. Waiting does not help.',
+    action:
+      'Do what the message says. The operator tries again within a minute, and at once after a change of the spec.',
   },
   PodsUnready: {
     meaning: 'Pods have stopped accepting calls.',
@@ -180,7 +182,8 @@ export const CONDITION_REASONS = {
   },
   VotersMissing: {
     meaning: 'So few voters remain that the loss of one more could cost the quorum.',
-    action: 'Stop no further pod or node. Give the missing pod a node, or restore the missing voter; the condition Ready says what a pod waits for.',
+    action:
+      'Stop no further pod or node. Give the missing pod a node, or restore the missing voter; the condition Ready says what a pod waits for.',
   },
   MovingShards: { meaning: 'Owners are handing over shards.', action: 'Nothing.' },
   RehomingCalls: { meaning: 'New owners are re-homing the calls of their shards.', action: 'Nothing.' },

@@ -187,7 +187,10 @@ export class SimCluster {
     const load = (node: string): number => this.pods.filter(({ nodeName }) => nodeName === node).length;
     for (const pod of this.pods.filter(({ nodeName }) => nodeName === '')) {
       const [node] = this.objects.nodes
-        .filter(({ metadata, unschedulable }) => !unschedulable && !(this.hasOnePodPerNode && load(metadata.name) > 0))
+        .filter(
+          ({ metadata, unschedulable }) =>
+            !unschedulable && !(this.hasOnePodPerNode && load(metadata.name) > 0),
+        )
         .map(({ metadata }) => metadata.name)
         .sort((a, b) => load(a) - load(b) || (a < b ? -1 : 1));
       if (node !== undefined) pod.bind(node, this.world.network.between(this.startMs));

@@ -29,7 +29,13 @@ const NO_SECRET = {
   since: '',
 };
 
-const NO_FAILOVER = { kind: 'NoFailover', severity: 'critical', subject: '', what: 'no spare voter', since: '' };
+const NO_FAILOVER = {
+  kind: 'NoFailover',
+  severity: 'critical',
+  subject: '',
+  what: 'no spare voter',
+  since: '',
+};
 const UNSCHEDULED = { phase: 'Pending', podIP: '', unschedulable: 'NoRoom', trouble: 'it has no node' };
 
 /** What a pod sees of its cluster. */
@@ -336,7 +342,9 @@ export class SimPod {
         advertised: [],
         problems: [
           ...(this.image === BAD_IMAGES[1] ? [NO_SECRET] : []),
-          ...(this.#world.nowMs - this.#hadFailoverMs > PROBLEM_KINDS.NoFailover.afterMs ? [NO_FAILOVER] : []),
+          ...(this.#world.nowMs - this.#hadFailoverMs > PROBLEM_KINDS.NoFailover.afterMs
+            ? [NO_FAILOVER]
+            : []),
         ],
         scarceTargets: this.#isAdmitted && missedBy.length > 0 ? [{ target: 'carrier', missedBy }] : [],
         draining: false,

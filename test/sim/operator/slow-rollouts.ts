@@ -9,7 +9,14 @@ const ROLLOUT_MS = 5 * (SLOWEST_START_MS + 60_000);
 const HALTED_MS = 2 * SLOWEST_START_MS + 60_000;
 
 /** What happens at a random time in the first minutes of the rollout. */
-const INCIDENTS = ['none', 'bad image, unready pod', 'eviction', 'bad image', 'unready pod', 'death'] as const;
+const INCIDENTS = [
+  'none',
+  'bad image, unready pod',
+  'eviction',
+  'bad image',
+  'unready pod',
+  'death',
+] as const;
 
 /**
  * Rolls a change out to pods that take up to three minutes to start, mostly without a spare node. Throws if the operator deletes a pod
@@ -19,12 +26,17 @@ export function runSlowRollout(seed: number): void {
   const incident = INCIDENTS[seed % INCIDENTS.length];
   const round = Math.floor(seed / INCIDENTS.length);
   const written = { image: 'rehome:1', shards: 3, rollout: { maxSurge: round % 3 === 1 ? 0 : 1 } };
-  const cluster = new SimCluster(seed, { written, nodes: ['n1', 'n2', 'n3', 'n4'].slice(0, round % 3 === 2 ? 4 : 3) });
+  const cluster = new SimCluster(seed, {
+    written,
+    nodes: ['n1', 'n2', 'n3', 'n4'].slice(0, round % 3 === 2 ? 4 : 3),
+  });
   const { objects, pods, world } = cluster;
   const isBad = incident.startsWith('bad image');
   const fail = (problem: string): never => {
     const states = objects.status.pods.map(({ name, reason }) => `${name}: ${reason}`);
-    throw new Error(`seed ${seed}, ${incident}: ${problem} at ${Math.round(world.nowMs)} ms; ${states.join('; ')}`);
+    throw new Error(
+      `seed ${seed}, ${incident}: ${problem} at ${Math.round(world.nowMs)} ms; ${states.join('; ')}`,
+    );
   };
   const runUntil = (isDone: () => boolean, limitMs: number): boolean => {
     for (const endMs = world.nowMs + limitMs; world.nowMs < endMs && !isDone(); world.run(STEP_MS))
@@ -57,5 +69,6 @@ export function runSlowRollout(seed: number): void {
   }
   if (!runUntil(isAtRest, ROLLOUT_MS)) fail('the rollout has not ended');
   for (const shard of world.shards)
-    if (world.ledger.missing(shard, world.node(world.actor(shard)), () => true).length > 0) fail('a record is lost');
+    if (world.ledger.missing(shard, world.node(world.actor(shard)), () => true).length > 0)
+      fail('a record is lost');
 }

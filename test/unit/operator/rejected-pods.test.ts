@@ -76,7 +76,12 @@ describe('pods that the API server rejects', () => {
   it.each([
     ['a quota', quota, false, true],
     ['a quota while a pod is leaving', quota, true, undefined],
-    ['a webhook that does not answer', new KubeError(500, 'InternalError', 'failed calling webhook'), false, undefined],
+    [
+      'a webhook that does not answer',
+      new KubeError(500, 'InternalError', 'failed calling webhook'),
+      false,
+      undefined,
+    ],
   ])('are rejected for good after ten seconds, or not, by %s', (_, error, isPodLeaving, isLasting) => {
     const refused = new RejectedPods();
     const verdicts = [0, 9000, 10_000].map((nowMs) => {

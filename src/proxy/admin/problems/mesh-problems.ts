@@ -101,7 +101,9 @@ function majorityProblems(
   const counted = `${voting} of ${roster.members} pods can vote, and ${roster.majority} are needed`;
   if (roster.members === 0) return [];
   if (!majorityAlive)
-    return [{ kind: 'NoMajority', what: `there is no quorum: ${counted}`, ...(managed && !lists && RESET_ROSTER) }];
+    return [
+      { kind: 'NoMajority', what: `there is no quorum: ${counted}`, ...(managed && !lists && RESET_ROSTER) },
+    ];
   // Whoever runs a single pod has chosen to do without failover.
   if (voting > roster.majority || roster.members === 1) return [];
   const which = voting < roster.members && !isPlanned ? 'a second failure' : 'the failure of a running pod';

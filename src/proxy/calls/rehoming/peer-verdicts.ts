@@ -88,14 +88,19 @@ export function stalenessIn(all: readonly DatedOutcome[], sinceMs: number): Faul
   const isStale = ({ result }: RehomeOutcome): boolean => result === 'stale';
   const roundOf = (isTelling: (outcome: RehomeOutcome) => boolean): RehomeOutcome[] =>
     lastRound(
-      all.filter(({ outcome }) => isTelling(outcome) || outcome.hasStableContact || outcome.byeTo === outcome.pod),
+      all.filter(
+        ({ outcome }) => isTelling(outcome) || outcome.hasStableContact || outcome.byeTo === outcome.pod,
+      ),
       sinceMs,
     );
   const isByeAstray = (outcome: RehomeOutcome): boolean =>
-    isStale(outcome) && (outcome.byeTo !== '' ? outcome.byeTo !== outcome.pod : [outcome.pod, ''].includes(outcome.requestTo));
+    isStale(outcome) &&
+    (outcome.byeTo !== '' ? outcome.byeTo !== outcome.pod : [outcome.pod, ''].includes(outcome.requestTo));
   return (
-    faultOf(roundOf((outcome) => isStale(outcome) || outcome.requestTo === outcome.pod), isStale) ??
-    faultOf(roundOf(isByeAstray), isByeAstray)
+    faultOf(
+      roundOf((outcome) => isStale(outcome) || outcome.requestTo === outcome.pod),
+      isStale,
+    ) ?? faultOf(roundOf(isByeAstray), isByeAstray)
   );
 }
 

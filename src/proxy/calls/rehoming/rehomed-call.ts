@@ -174,7 +174,8 @@ export class RehomedCall implements RequestWatcher {
     const isStale = pod !== outcome.pod && !isOwnUri && runtime.wallMs() - followedMs >= crossingMs;
     if (isStale) watched.strayMethod = request.method;
     // A request may cross a slow re-home by any time. The next one of its kind shows where the endpoint really sends.
-    const hasCrossed = outcome.result === 'stale' && pod === outcome.pod && request.method === watched.strayMethod;
+    const hasCrossed =
+      outcome.result === 'stale' && pod === outcome.pod && request.method === watched.strayMethod;
     this.#noteRequest(leg, request, pod, isStale ? 'stale' : hasCrossed ? 'followed' : outcome.result);
   }
 

@@ -1,7 +1,6 @@
-import { readFileSync } from 'node:fs';
 import { expect, test } from '@jest/globals';
-import { parse } from 'yaml';
 import type { Pod } from '../../../../src/kube/objects.ts';
+import { settled } from '../settled.ts';
 import { SimulatedCluster } from '../world.ts';
 
 function newPod(podTemplate: object): Pod {
@@ -9,16 +8,18 @@ function newPod(podTemplate: object): Pod {
   return steps.find((step) => step.type === 'createPod')?.object as Pod;
 }
 
-test('a pod requests what the chart does, unless its template names resources', () => {
-  const values = parse(readFileSync('helm/rehome-cluster/values.yaml', 'utf8')) as {
-    spec: { podTemplate: { resources: object } };
-  };
-  expect(newPod({ labels: { team: 'voice' } }).spec.containers[0].resources).toEqual(
-    values.spec.podTemplate.resources,
-  );
+test.each([
+  [{ cpu: '250m', memory: '256Mi' }, 'True'],
+  [{ cpu: '500m', memory: '256Mi' }, 'False'],
+])('after the requests %j are removed from the spec, UpToDate is %s', (requests, status) => {
+  const cluster = settled({ shards: 3, podTemplate: { resources: { requests } } });
+  cluster.change({ podTemplate: { resources: { requests: {} } } });
+  cluster.run(2);
+  expect(cluster.status.conditions.find(({ type }) => type === 'UpToDate').status).toBe(status);
 });
 
 test.each([
+  [{}, { cpu: '250m', memory: '256Mi' }],
   [{ requests: { cpu: '2' } }, { cpu: '2', memory: '256Mi' }],
   [{ requests: { cpu: '0', memory: '0' } }, { cpu: '0', memory: '0' }],
   [{ limits: { memory: '128Mi' } }, { cpu: '250m' }],
