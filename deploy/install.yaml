@@ -4639,7 +4639,17 @@ spec:
                         description: What is wrong.
                         type: string
                       count:
-                        description: Of CallsEnded, the number of calls. Of MemberDown, the calls that other pods have taken over.
+                        description: Of CallsEnded, the number of calls. Of MemberDown, the calls that have moved to other pods.
+                        format: int64
+                        minimum: 0
+                        type: integer
+                      dropped:
+                        description: Of MemberDown, the calls that have dropped during their move.
+                        format: int64
+                        minimum: 0
+                        type: integer
+                      unmoved:
+                        description: Of MemberDown, the calls that have not moved yet.
                         format: int64
                         minimum: 0
                         type: integer

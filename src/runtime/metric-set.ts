@@ -36,14 +36,14 @@ export abstract class MetricSet {
   }
 
   /** Returns a function that counts events by one label. `add` gets the counts at the next scrape, because `Counter.inc` is slow with labels. */
-  protected tally(add: (label: string, count: number) => void): (label: string) => void {
+  protected tally(add: (label: string, count: number) => void): (label: string, amount?: number) => void {
     const counts = new Map<string, number>();
     this.onScrape(() => {
       for (const [label, count] of counts) add(label, count);
       counts.clear();
     });
-    return (label) => {
-      counts.set(label, (counts.get(label) ?? 0) + 1);
+    return (label, amount = 1) => {
+      counts.set(label, (counts.get(label) ?? 0) + amount);
     };
   }
 

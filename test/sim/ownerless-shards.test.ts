@@ -5,7 +5,7 @@ import { proxyConfig } from '../unit/proxy/fakes.ts';
 import { settled } from './settled-world.ts';
 import type { World } from './world.ts';
 
-const UNPLANNED = { isPlanned: () => false, callsTakenFrom: () => 0 };
+const UNPLANNED = { isPlanned: () => false, callsTakenFrom: () => ({}) };
 const STEP_MS = 250;
 const IN_SITES = {
   pods: ['A', 'B', 'C', 'D'],

@@ -74,7 +74,9 @@ test('a sound cluster has no problem', async () => {
     code: 0,
     text: 'OK: no problems; 3 of 3 pods are ready\n',
   });
-  expect((await rehome('status')).text).toMatch(/^Calls work, and are protected[^]*Roster number: 1\./);
+  expect((await rehome('status', '-o', 'wide')).text).toMatch(
+    /^Calls work, and are protected[^]*Roster number: 1\./,
+  );
 }, 120_000);
 
 test('a CDR receiver that is down shows before the first call, and until it works', async () => {

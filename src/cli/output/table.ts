@@ -33,6 +33,14 @@ export function tableOf<Item>(items: readonly Item[], columns: Columns<Item>, ma
   return table(Object.keys(columns), rows, maxWidth);
 }
 
+/** Like `tableOf`, without the columns that are empty. */
+export function filledTable<Item>(items: readonly Item[], columns: Columns<Item>, maxWidth?: number): string {
+  const filled = Object.entries(columns).filter(([, cellOf]) =>
+    items.some((item) => (cellOf(item) ?? '') !== ''),
+  );
+  return tableOf(items, Object.fromEntries(filled), maxWidth);
+}
+
 /** A table with further lines under each of its rows. Empty ones are left out. */
 export function withNotes(text: string, notes: readonly (readonly string[])[]): string {
   const under = (row: number): string[] =>

@@ -24,12 +24,12 @@ export function runStatus(line: CommandLine, context: ConsoleContext): Promise<n
       if (pods.length === 0) return problemListText(await source.problems());
       const entries = [...(await problemsIn(line, { reports: pods, silent }, source)), ...mergedNotes(pods)];
       const missing = missingPods(pods, silent);
-      const parts = [
+      const head = [
         `${printable(verdictOf(pods, entries).text)}\n`,
         isWide ? problemListText(entries) : briefProblemsText(explainedProblems(entries, pods)),
-        countsText(pods, missing),
-        ...(isWide ? wideTables : briefTables)(pods, missing),
+        countsText(pods, missing, isWide),
       ];
+      const parts = [...head, ...(isWide ? wideTables(pods, missing) : briefTables(pods, missing, head))];
       return parts.filter((part) => part !== '').join('\n');
     },
   });

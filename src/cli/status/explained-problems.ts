@@ -3,8 +3,9 @@ import { sortedBy } from '../../common/order.ts';
 import { sumOf } from '../../common/sum.ts';
 import { podNameOf } from '../../schema/base/member-id.ts';
 import type { ClusterNote, ClusterProblem } from '../../schema/reports/listed-problem.ts';
-import type { PodStatus } from '../../schema/reports/pod-report.ts';
+import type { PodDetails } from '../../schema/reports/pod-report.ts';
 import { LEVELS, type ProblemKind } from '../../schema/reports/problem-kinds.ts';
+import { fateOf, fateText } from './failing-targets.ts';
 
 /** A problem or a note of a cluster. */
 export type Entry = ClusterProblem | ClusterNote;
@@ -12,7 +13,7 @@ export type Entry = ClusterProblem | ClusterNote;
 /** A problem that causes others (`results`), with the worst level among them. `pods` is empty if all pods see it. */
 export type Explained = Entry & { readonly results?: readonly string[] };
 
-type Pods = readonly Pick<PodStatus, 'pod' | 'role'>[];
+type Pods = readonly Pick<PodDetails, 'pod' | 'role' | 'traffic'>[];
 
 /**
  * The problems that follow from pods that are down or have no vote, in the order shown. Where there is no sentence
@@ -20,10 +21,12 @@ type Pods = readonly Pick<PodStatus, 'pod' | 'role'>[];
  */
 const OF_MISSING_PODS: ReadonlyMap<string, string | undefined> = new Map<ProblemKind, string | undefined>([
   ['NoMajority', undefined],
-  ['ShardsOutOfService', 'No pod acts for some calls.'],
+  ['ShardsOutOfService', 'Some calls cannot be held, transferred or hung up.'],
   ['NoCopy', 'Some calls have no replica.'],
   ['NoFailover', undefined],
 ]);
+
+const LIST = new Intl.ListFormat('en-GB');
 
 /** The problems that follow from a target that cannot be reached. */
 const OF_LOST_TARGET: readonly string[] = [
@@ -37,7 +40,10 @@ export function explainedProblems(entries: readonly Entry[], pods: Pods): Explai
   const causes = entries.filter(({ kind }) => kind === 'MemberDown' || kind === 'NoVote');
   const consequences = causes.length === 0 ? [] : entries.filter(({ kind }) => OF_MISSING_PODS.has(kind));
   const others = entries.filter((entry) => !causes.includes(entry) && !consequences.includes(entry));
-  const all = [...missingPodsStory(causes, consequences, pods), ...withLostTargets(others)];
+  const all = [
+    ...missingPodsStory(causes, consequences, pods),
+    ...withLostTargets(others).map((entry) => withFate(entry, entries, pods)),
+  ];
   const proxies = pods.filter(({ role }) => role === 'proxy').map(({ pod }) => podNameOf(pod));
   return sortedBy(all, ({ severity }) => [LEVELS.indexOf(severity)]).map((entry) =>
     proxies.every((pod) => entry.pods.includes(pod)) && proxies.length > 1 ? { ...entry, pods: [] } : entry,
@@ -52,11 +58,11 @@ function missingPodsStory(causes: readonly Entry[], consequences: readonly Entry
   const down = sorted.filter(
     (each) => isUnheard(each) && !pods.some(({ pod }) => podNameOf(pod) === each.subject),
   );
-  const haveAllMoved = !consequences.some(
+  const haveAllOwners = !consequences.some(
     ({ kind }) => kind === 'ShardsOutOfService' || kind === 'NoMajority',
   );
   const sentences = [
-    ...downTexts(down, haveAllMoved),
+    ...downTexts(down, haveAllOwners),
     ...sorted
       .filter((each) => !down.includes(each))
       .map((each) =>
@@ -72,13 +78,32 @@ function missingPodsStory(causes: readonly Entry[], consequences: readonly Entry
   ];
 }
 
-function downTexts(down: readonly Entry[], haveAllMoved: boolean): string[] {
+function downTexts(down: readonly Entry[], haveAllOwners: boolean): string[] {
   const names = [...new Set(down.map(({ subject }) => subject))];
   if (names.length === 0) return [];
   const [state, their] = names.length === 1 ? ['is down', 'Its'] : ['are down', 'Their'];
-  const count = haveAllMoved ? sumOf(down, (each) => each.count ?? 0) : 0;
-  const moved = count === 1 ? `${their} call has moved.` : `${their} ${count} calls have moved.`;
-  return [`${new Intl.ListFormat('en-GB').format(names)} ${state}.`, ...(count > 0 ? [moved] : [])];
+  return [`${LIST.format(names)} ${state}.`, ...movesText(down, their, haveAllOwners)];
+}
+
+/** What has become of the calls of the pods that are down, as far as other pods have taken them over. */
+function movesText(down: readonly Entry[], their: string, haveAllOwners: boolean): string[] {
+  const sum = (key: 'count' | 'dropped' | 'unmoved'): number => sumOf(down, (each) => each[key] ?? 0);
+  const moved = sum('count');
+  if (sum('dropped') + sum('unmoved') === 0) {
+    if (moved === 0 || !haveAllOwners) return [];
+    return [moved === 1 ? `${their} call has moved.` : `${their} ${moved} calls have moved.`];
+  }
+  const fates = Object.entries({ moved, dropped: sum('dropped'), 'not moved yet': sum('unmoved') })
+    .filter(([, calls]) => calls > 0)
+    .map(([fate, calls]) => `${calls} ${calls === 1 ? 'has' : 'have'} ${fate}`);
+  return [`Of ${their.toLowerCase()} calls, ${LIST.format(fates)}.`];
+}
+
+/** Replaces the general impact of a target's problem with what becomes of its calls, if that is known. */
+function withFate(entry: Explained, entries: readonly Entry[], pods: Pods): Explained {
+  if ((entry.kind !== 'TargetDown' && entry.kind !== 'TargetFailing') || entry.severity !== 'critical')
+    return entry;
+  return { ...entry, cost: fateText(fateOf([entry.subject], entries, pods), 'Its') || entry.cost };
 }
 
 /** What to do about missing pods: the remedies of the causes, which also end their consequences. */

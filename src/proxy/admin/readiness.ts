@@ -102,7 +102,8 @@ export class Readiness {
 
   #ownVerdict(report: MeshReport): Verdict {
     const { hasWritten, trouble } = this.#parts.voterFile;
-    if (this.isDraining) return { state: 'Draining', reason: 'draining: handing over shards' };
+    if (this.isDraining)
+      return { state: 'Draining', reason: 'draining: a planned stop, its calls move to other pods' };
     if (this.cordon !== undefined) return { state: 'Cordoned', reason: `cordoned: ${this.cordon}` };
     const reason = this.#whatIsMissing(report);
     if (trouble === '' && reason !== '') return { state: 'Unready', reason };

@@ -43,6 +43,34 @@ export class CallMetrics extends MetricSet {
   readonly countDiagnosis: (diagnosis: string) => void = this.tally((diagnosis, count) => {
     this.callDiagnoses.inc({ diagnosis }, count);
   });
+  readonly targetAttempts: Counter<'target' | 'result'> = this.counter(
+    'rehome_target_attempts_total',
+    'Attempts to connect a call at a server of a target, by result: answered, unanswered. The share of the answered ones is the ASR.',
+    ['target', 'result'],
+  );
+  readonly countAnswer: (target: string) => void = this.tally((target, count) => {
+    this.targetAttempts.inc({ target, result: 'answered' }, count);
+  });
+  readonly countUnanswered: (target: string) => void = this.tally((target, count) => {
+    this.targetAttempts.inc({ target, result: 'answered' }, 0);
+    this.targetAttempts.inc({ target, result: 'unanswered' }, count);
+  });
+  readonly targetCallsEnded: Counter<'target'> = this.counter(
+    'rehome_target_calls_ended_total',
+    'Answered calls to a target that have ended.',
+    ['target'],
+  );
+  readonly countTargetEnd: (target: string) => void = this.tally((target, count) => {
+    this.targetCallsEnded.inc({ target }, count);
+  });
+  readonly targetTalk: Counter<'target'> = this.counter(
+    'rehome_target_talk_seconds_total',
+    'Sum of the durations of the calls in `rehome_target_calls_ended_total`. Divided by their number, it is the ACD.',
+    ['target'],
+  );
+  readonly countTalk: (target: string, seconds: number) => void = this.tally((target, seconds) => {
+    this.targetTalk.inc({ target }, seconds);
+  });
   readonly sessionRefreshes: Counter<'result'> = this.counter(
     'rehome_session_refreshes_total',
     'Session refreshes that the pod itself sent, by result: accepted, refused, unreached.',

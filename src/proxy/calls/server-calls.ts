@@ -58,6 +58,7 @@ export class ServerCalls {
   answered({ servers }: Call, leg: LegIndex = 1): void {
     const server = servers[leg];
     if (server) this.#servers.noteAlive(server);
+    if (servers[0]) servers[0].isHeard = true;
   }
 
   #serverOf({ [EDIT]: record, servers }: Call, index: LegIndex): Server | undefined {

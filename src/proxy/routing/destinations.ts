@@ -109,7 +109,7 @@ export interface DestinationParts {
   readonly balancer: Pick<Balancer, 'callsAt' | 'rank'>;
   readonly nextHops: Pick<NextHops, 'allOf'>;
   readonly paused: Pick<PausedServers, 'has'>;
-  readonly targets: Pick<Targets, 'inOrder' | 'isClosed' | 'isDown'>;
+  readonly targets: Pick<Targets, 'inOrder' | 'isClosed' | 'isDown' | 'needsCall'>;
 }
 
 /** Finds the addresses and the Request-URI of new requests. */
@@ -207,7 +207,7 @@ export class Destinations {
     const inOrder = this.#pausedLast(target, reach.servers);
     const usable = inOrder.filter((server) => mayCarry(server, request));
     const hops = usable.map((server) => hopTo(server, route, reach.urisAt(server)));
-    const isDown = inOrder[0] !== undefined && this.#rank(target, inOrder[0]) > 0;
+    const isDown = inOrder[0] !== undefined && this.#isAvoided(target, inOrder[0]);
     const isInsecure = usable.length === 0 && inOrder.length > 0;
     const destination = {
       route: key,
@@ -267,6 +267,10 @@ export class Destinations {
   #pausedLast(target: string, servers: readonly RoutedServer[]): readonly RoutedServer[] {
     if (!servers.some((server) => this.#parts.paused.has(server))) return servers;
     return sortedBy(servers, (server) => [this.#rank(target, server)]);
+  }
+
+  #isAvoided(target: string, best: RoutedServer): boolean {
+    return this.#rank(target, best) > 0 && !this.#parts.targets.needsCall(target, best);
   }
 
   /** 0 for a server that is available, 1 for a paused one, 2 for one whose probes fail. */

@@ -197,6 +197,7 @@ function newDestinations(routing: PreviewedRouting): Destinations {
     targets: {
       isClosed: () => false,
       isDown: () => false,
+      needsCall: () => false,
       inOrder: ({ addresses, hashKey, target }, { callId }) => {
         const inOrder =
           hashKey !== undefined || hashed.has(target) ? byHash(addresses, hashKey ?? callId) : addresses;

@@ -303,6 +303,11 @@ export function faultOf(diagnosis: string): Fault | undefined {
   return KINDS.get(diagnosis)?.fault;
 }
 
+/** Whether the caller tries again after this diagnosis, so that the attempt does not count as a call. */
+export function isRepeated(diagnosis: string): boolean {
+  return diagnosis === 'challenged' || diagnosis === 'timer_rejected';
+}
+
 /** Whether one call with this diagnosis has failed, although it was answered. */
 export function spoilsCall(diagnosis: string): boolean {
   const fault = faultOf(diagnosis);

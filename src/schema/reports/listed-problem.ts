@@ -16,9 +16,15 @@ const fields = {
   what: { schema: anyText, doc: 'What is wrong.', default: '' },
   count: {
     schema: count,
-    doc: 'Of CallsEnded, the number of calls. Of MemberDown, the calls that other pods have taken over.',
+    doc: 'Of CallsEnded, the number of calls. Of MemberDown, the calls that have moved to other pods.',
     optional: true,
   },
+  dropped: {
+    schema: count,
+    doc: 'Of MemberDown, the calls that have dropped during their move.',
+    optional: true,
+  },
+  unmoved: { schema: count, doc: 'Of MemberDown, the calls that have not moved yet.', optional: true },
   cost: { schema: anyText, doc: 'What it costs.', default: '' },
   action: { schema: anyText, doc: 'What to do.', default: '' },
   since: { schema: time, doc: 'When it was first seen.' },
@@ -99,9 +105,10 @@ export function mergedProblems<Entry extends PodProblem | PodNote = PodProblem>(
 /** Combines two reports of one problem. Their counts are added, since each pod counts only its own calls. */
 function joined<Entry extends PodProblem | PodNote>(former: Entry | undefined, next: Entry): Entry {
   const worse = former?.severity === 'critical' && next.severity !== 'critical' ? former : next;
-  return former?.count === undefined && next.count === undefined
-    ? worse
-    : { ...worse, count: (former?.count ?? 0) + (next.count ?? 0) };
+  const sums = (['count', 'dropped', 'unmoved'] as const)
+    .filter((key) => (former?.[key] ?? next[key]) !== undefined)
+    .map((key) => [key, (former?.[key] ?? 0) + (next[key] ?? 0)] as const);
+  return { ...worse, ...Object.fromEntries(sums) };
 }
 
 /** Merges the notes of several pods as `mergedProblems` does, without those that another pod lists as a problem. */

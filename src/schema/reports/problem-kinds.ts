@@ -161,6 +161,8 @@ export const PROBLEM_KINDS = {
   },
   TargetDown: {
     severity: 'critical',
+    otherwise: 'a warning while the target may only be ignoring OPTIONS',
+    alwaysHalts: true,
     cost: 'Its calls go to the overflow of their route, or fail.',
     action: 'Check its servers, and the firewall.',
   },
@@ -336,7 +338,7 @@ export const PROBLEM_KINDS = {
   SettingsDiffer: {
     severity: 'warning',
     cost: 'What becomes of a call depends on the pod that it reaches.',
-    action: 'Write the same setting into the configs of all pods of the site.',
+    action: 'Give all pods of the site the same setting, or the same table.',
     afterMs: 30_000,
   },
   CallsRefused: {

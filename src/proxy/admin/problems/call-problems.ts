@@ -143,8 +143,8 @@ function textOf(
   const count = `${faults} of its last ${calls} ${CALL_STEPS[step]}${places.map((place) => `, ${String(place)}`).join('')}`;
   const meaning = meaningOf(diagnosis, targetOf(peer) === '' ? 'the endpoint' : 'the target');
   // Calls with a fault at `directAudio` have connected, and may have had their audio.
-  const verb = step === 'directAudio' ? 'may have had no audio in' : 'has failed';
-  return `${peer} ${verb} ${count}${detail && `, last with ${detail}`}: ${meaning} (${diagnosis})`;
+  if (step === 'directAudio') return `${peer} may have had no audio in ${count} (${diagnosis})`;
+  return `${peer} has failed ${count}${detail && `, last with ${detail}`}: ${meaning} (${diagnosis})`;
 }
 
 function partText(step: CallStep, part: string): string {

@@ -4,7 +4,7 @@
 import { groupBy } from '../../../common/group-by.ts';
 import { sortedBy } from '../../../common/order.ts';
 import { sumOf } from '../../../common/sum.ts';
-import { faultOf, type Fault } from '../../../schema/reports/diagnoses.ts';
+import { faultOf, isRepeated, type Fault } from '../../../schema/reports/diagnoses.ts';
 import type { StepFacts } from '../../cluster/facts-message.ts';
 import { LONG_RUN, PASSES_TO_END } from '../../cdr/diagnosis/step-count.ts';
 
@@ -16,14 +16,14 @@ const MIN_FAULTS = { most: 3, all: 10 };
  */
 const SHARE_OF_PART = 0.75;
 
-/** Diagnoses after which the caller tries again, so that they do not count as calls. */
-const REPEATED: readonly string[] = ['challenged', 'timer_rejected'];
-
 /** A count of one pod, with its times by the clock of this pod. */
 export interface PodCount extends StepFacts {
   readonly pod: string;
   readonly isOwn: boolean;
 }
+
+/** Whether calls still pass a step at one pod. */
+type Progress = Pick<StepFacts, 'hasPaused' | 'isWorking' | 'run'>;
 
 /** A fault that dominates some calls of one peer at one step. */
 export interface DominantFault {
@@ -97,12 +97,12 @@ export function isWorking(counts: readonly StepFacts[]): boolean {
  * Whether a long run of calls has failed, and none has passed for a minute. The minute rules out a dialler's burst of
  * wrong numbers.
  */
-export function hasStopped(counts: readonly StepFacts[]): boolean {
+export function hasStopped(counts: readonly Progress[]): boolean {
   return sumOf(counts, ({ run }) => run) >= LONG_RUN && hasPaused(counts);
 }
 
 /** Whether no call in these counts has passed in the last minute. */
-export function hasPaused(counts: readonly StepFacts[]): boolean {
+export function hasPaused(counts: readonly Progress[]): boolean {
   return counts.every((count) => count.hasPaused || !count.isWorking);
 }
 
@@ -113,7 +113,7 @@ export function faultsIn({ counts }: StepFacts, namedAt: Fault['namedAt']): numb
 
 /** All calls in a count. */
 export function callsIn({ counts }: StepFacts): number {
-  return sumOf(counts, ({ calls, diagnosis }) => (REPEATED.includes(diagnosis) ? 0 : calls));
+  return sumOf(counts, ({ calls, diagnosis }) => (isRepeated(diagnosis) ? 0 : calls));
 }
 
 function mostFrequent(counts: readonly PodCount[], namedAt: Fault['namedAt']): string {

@@ -114,8 +114,8 @@ function downProblem(member: MemberReport, absences: KnownAbsences, hasQuorum: b
   const subject = podNameOf(member.pod);
   if (hasQuorum && absences.isPlanned(member))
     return { kind: 'MemberDown', subject, what: `${subject} has stopped as planned`, ...BEING_REPLACED };
-  const count = absences.callsTakenFrom(member.pod);
-  return { kind: 'MemberDown', subject, what: `${subject} is down`, ...(count > 0 && { count }) };
+  const counts = Object.entries(absences.callsTakenFrom(member.pod)).filter(([, calls]) => calls);
+  return { kind: 'MemberDown', subject, what: `${subject} is down`, ...Object.fromEntries(counts) };
 }
 
 /**

@@ -1,3 +1,4 @@
+import { defined } from '../../../common/defined.ts';
 import { groupBy } from '../../../common/group-by.ts';
 import { printable } from '../../../common/printable.ts';
 import { RepeatedTask } from '../../../runtime/repeated-task.ts';
@@ -24,6 +25,9 @@ export interface Finding {
   readonly what: string;
   /** The number of calls that the finding is about. */
   readonly count?: number;
+  /** Of a pod that is down, the calls that have dropped, and those that have not moved yet. */
+  readonly dropped?: number;
+  readonly unmoved?: number;
   /** What the problem costs and what to do, where that is known better than for the whole kind. */
   readonly advice?: Partial<Pick<KindOfProblem, 'action' | 'cost'>>;
   /** How long the finding must last before it is listed, in ms, instead of the delay of its kind. */
@@ -123,9 +127,10 @@ function seriesOf({ kind, severity }: { kind: string; severity: Level }): string
   return `${kind} ${severity}`;
 }
 
-function entryOf({ advice, count, kind, severity, subject = '', what }: Finding, since: string): PodProblem {
+function entryOf(finding: Finding, since: string): PodProblem {
+  const { advice, count, dropped, kind, severity, subject = '', unmoved, what } = finding;
   const { action, cost } = { ...PROBLEM_KINDS[kind], ...advice };
-  return {
+  return defined({
     kind,
     subject,
     what: printable(what.slice(0, MAX_WHAT)),
@@ -133,6 +138,8 @@ function entryOf({ advice, count, kind, severity, subject = '', what }: Finding,
     cost,
     action: printable(action),
     since,
-    ...(count !== undefined && { count }),
-  };
+    count,
+    dropped,
+    unmoved,
+  });
 }

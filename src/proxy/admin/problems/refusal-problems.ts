@@ -21,9 +21,7 @@ const LISTED_MS = 120_000;
  * cause.
  */
 const EXPECTED: readonly string[] = [
-  'route_reject',
   'route_redirect',
-  'service_reject',
   'service_failure',
   'wrong_password',
   'login_limit',
@@ -31,6 +29,9 @@ const EXPECTED: readonly string[] = [
   'unavailable',
   'unresolved_source',
 ] satisfies RefusalRule[];
+
+/** The config asks for these refusals. They are reported only if a peer whose calls got through has begun to get nothing else. */
+const BLOCKS: readonly string[] = ['route_reject', 'service_reject'] satisfies RefusalRule[];
 
 /** A wrong number leads to these rules. So they are a problem only at a peer from which no call gets through. */
 const OF_NUMBERS: readonly string[] = ['no_route', 'unrewritable'] satisfies RefusalRule[];
@@ -61,7 +62,7 @@ export function refusalProblems(
     const ofPeers = peers.flatMap((own) => judgedPeer(rule, own, own.filter(isRecent)));
     const candidates: Refusals[] = [
       ...ofPeers,
-      ...(areMany(all, passed) ? [{ level: 'note', counts: all } as const] : []),
+      ...(areMany(all, passed) && !BLOCKS.includes(rule) ? [{ level: 'note', counts: all } as const] : []),
     ];
     const [worst] = sortedBy(
       candidates.filter((each) => each.counts.some(({ isOwn }) => isOwn)),
@@ -82,6 +83,10 @@ function judgedPeer(rule: string, own: readonly PodCount[], recent: readonly Pod
   const counts = recent.filter(({ isOfStrangers }) => !isOfStrangers);
   const passes = own.filter(({ part }) => part === '');
   if (!areMany(counts, sumOf(passes, callsIn))) return [];
+  if (BLOCKS.includes(rule)) {
+    const hasWorked = passes.some((count) => count.isWorking);
+    return hasWorked && hasStopped([...passes, ...counts]) ? [{ level: 'warning', counts }] : [];
+  }
   if (!OF_NUMBERS.includes(rule)) return [{ level: hasPaused(passes) ? 'critical' : 'warning', counts }];
   if (hasStopped([...passes, ...counts])) return [{ level: 'critical', counts }];
   return [{ level: isWorking(passes) ? 'note' : 'warning', counts }];

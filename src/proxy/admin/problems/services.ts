@@ -24,6 +24,7 @@ import { loginProblems } from './login-problems.ts';
 import { meshProblems } from './mesh-problems.ts';
 import { nameProblems } from './name-problems.ts';
 import { peerProblems } from './peer-problems.ts';
+import { tableDigests } from './setting-digests.ts';
 import { deckProblems, tableProblems } from './setting-problems.ts';
 import { pathProblems } from './path-problems.ts';
 import { descriptorProblems, outputProblems } from './process-problems.ts';
@@ -66,7 +67,7 @@ export function buildProblems(
   problems.watch(
     () => meshProblems(node.report(), live.current, absences, node.peersWithOtherKey),
     () => endedCalls(given.config.pod, given.lastCalls.ended),
-    clusterProblems(given),
+    clusterProblems(given, () => tableDigests(live.current, numbers.tables.versions(), accountFiles.tables)),
     () => files.found,
     () =>
       [...keys.refused].map(([subject, why]) => ({

@@ -15,6 +15,12 @@ const CERTIFICATE_DATES: ReadonlySet<string | undefined> = new Set([
 const RENEW =
   "Have the operator of that server renew its certificate. If its dates are right, correct the clock of the pod's machine.";
 
+const UNPROVEN = {
+  cost: 'It is down, or it ignores OPTIONS. Calls still try it.',
+  action:
+    'Check its addresses, and the firewall. If it ignores OPTIONS, place a call through it, or remove its probe.',
+};
+
 export interface TargetProblemParts {
   readonly chooser: Pick<TargetChooser, 'failing'>;
   readonly relays: Pick<MediaRelays, 'reports' | 'unavailable'>;
@@ -78,10 +84,20 @@ function serverProblems([target, servers]: [string, TargetReport[]]): Finding[] 
   const isDown = ({ health, state }: TargetReport): boolean => health === 'down' || state === 'lost';
   const whyOf = ({ why }: TargetReport): string => why || 'no answer';
   const [first] = servers;
+  if (servers.every(({ silence }) => silence === 'unproven'))
+    return [
+      {
+        kind: 'TargetDown',
+        subject: target,
+        what: `target ${target} has never answered a probe or a call`,
+        severity: 'warning',
+        advice: UNPROVEN,
+      },
+    ];
   if (first && servers.every(isDown))
     return [{ kind: 'TargetDown', subject: target, what: `target ${target} is down: ${whyOf(first)}` }];
   return servers
-    .filter((server) => isDown(server) && server.drains === undefined)
+    .filter((server) => isDown(server) && server.drains === undefined && server.silence === undefined)
     .map((server) => ({
       kind: 'ServerDown',
       subject: `${target} ${server.address}`,

@@ -1,6 +1,7 @@
 // Builds a table of accounts from the rows of CSV files, and collects the problems and warnings of each row: duplicate
 // names, numbers that two accounts share, disabled accounts, and cells that a spreadsheet has changed.
 
+import { crc32 } from 'node:zlib';
 import { openCsv, nameOf, undecodedIn, type CsvFile, type CsvSink } from '../../../numbers/csv-file.ts';
 import { plainCell } from '../../../numbers/number-cell.ts';
 import type { TableFile } from '../../../numbers/read-table.ts';
@@ -142,6 +143,7 @@ class AccountRows {
     if (typeof account !== 'object') return;
     const whole = this.#withState(this.#withNumbers(account, cellAt('number'), place, survey), cells, place);
     survey.accounts++;
+    this.#table.checksum += crc32(JSON.stringify(whole));
     if (whole.isDisabled) survey.disabled++;
     if (whole.isDisabled || hasSecret(whole)) survey.isEmpty = false;
     this.#enter(whole, plainCell(cellAt('domain')).toLowerCase() === this.#realm, place);

@@ -8,6 +8,7 @@ import { listsStatus } from '../../../schema/routing/next-on.ts';
 import type { SipMessage } from '../../../sip/index.ts';
 import type { Admitted } from '../admission/admission.ts';
 import type { CallLimits } from '../admission/call-limits.ts';
+import type { Diagnoses } from '../../cdr/diagnosis/diagnoses.ts';
 import type { LimitReports } from '../../base/limit-reports.ts';
 import type { Runtime } from '../../base/runtime.ts';
 import type { TriedServer } from '../../cluster/server-messages.ts';
@@ -41,6 +42,7 @@ export interface RequestTargetsParts {
   readonly callLimits: CallLimits;
   readonly challenges: Challenges;
   readonly destinations: Destinations;
+  readonly diagnoses: Diagnoses;
   readonly limitReports: LimitReports;
   readonly routes: RouteTable;
   readonly runtime: Runtime;
@@ -308,14 +310,19 @@ export class RequestTargets {
 
   /** The next target of the route that has room. */
   #further(cause: TurnCause): Stop | undefined {
-    const { destinations, limitReports, runtime } = this.#parts;
+    const { destinations, runtime } = this.#parts;
     const former = this.#route;
     let route = former?.next;
     while (route && (tracedBlockOf(route, this.#request, runtime.decisions) || !this.#enter(route)))
       route = route.next;
-    if (former && route && cause === 'failed') limitReports.targetFailed(former.target, route.target);
+    if (former && route && cause === 'failed') this.#noteFailed(former.target, route.target);
     this.#route = route;
     return route && { route, destination: destinations.atRoute(route, this.#request) };
+  }
+
+  #noteFailed(target: string, next: string): void {
+    this.#parts.limitReports.targetFailed(target, next);
+    if (this.#request.method === 'INVITE') this.#parts.diagnoses.traffic.wentOn(target, next);
   }
 
   /**

@@ -25,6 +25,8 @@ export interface Account {
 export class AccountTable extends Map<string, Account> {
   /** Accounts by the keys of their numbers. If several accounts have the same number, the first one gets it. */
   readonly byNumber: Map<string, Account> = new Map();
+  /** Identifies the accounts, whatever their order and the names of their files. */
+  checksum = 0;
 
   /** The account with this name, or else with this number. */
   ownerOf(user: string, dialing: Dialing | undefined): Account | undefined {

@@ -9,10 +9,12 @@ import { diagnosisText, faultOf, type CallStep, type Diagnosis } from '../../../
 import type { Runtime } from '../../base/runtime.ts';
 import type { NamedSources } from '../../transport/named-sources.ts';
 import { HEARD_MS, legWithPrivateMedia } from './answered-call.ts';
+import { SHORT_CALL_MS } from './call-tally.ts';
 import { KnownCallers, type Sender } from './known-callers.ts';
 import { failedRequest, type CallSigns, type InviteSigns } from './signs.ts';
 import type { CountKey, Example } from './step-count.ts';
 import { StepCounts } from './step-counts.ts';
+import { Traffic } from './traffic.ts';
 import { diagnoseAttempt } from './unanswered-call.ts';
 
 const MAX_CALL_ID = 128;
@@ -31,13 +33,18 @@ const BEYOND_CALLERS: ReadonlySet<Diagnosis> = new Set([
  */
 export class Diagnoses {
   readonly counts: StepCounts;
+  readonly traffic: Traffic;
   readonly #runtime: Runtime;
   readonly #callers: KnownCallers;
+  /** The callers who have had more than a short call. A scanner whose calls are answered and cut off is not among them. */
+  readonly #talkers: KnownCallers;
 
   constructor(runtime: Runtime, named: NamedSources) {
     this.#runtime = runtime;
     this.#callers = new KnownCallers(named);
+    this.#talkers = new KnownCallers(named);
     this.counts = new StepCounts(runtime);
+    this.traffic = new Traffic(runtime);
   }
 
   /**
@@ -45,12 +52,14 @@ export class Diagnoses {
    * That failure is counted now instead of at the end, since the call may last for hours.
    */
   trying(record: DialogRecord, invite: InviteSigns | undefined): void {
-    this.counts.sent(record.target);
+    this.traffic.sent(record.target);
     const attempt = record.attempts?.at(-1);
     if (!attempt || !invite) return;
     const diagnosis = diagnoseAttempt(attempt, invite, record.ringMs > 0);
     const detail = attempt.outcome === 'rejected' ? String(attempt.status) : '';
     this.#count(record, keyOf('setup', record.legs[1]), diagnosis, detail);
+    const example = this.#proofOf(record, diagnosis);
+    this.traffic.unanswered(record.legs[1], { diagnosis, example, hasFailed: true, isLast: false });
   }
 
   /**
@@ -76,11 +85,17 @@ export class Diagnoses {
     const { diagnosis, suspect } = cdr;
     metrics.countDiagnosis(diagnosis);
     if (diagnosis !== 'normal') decisions.aboutCall(record, 'diagnosis', diagnosisText(diagnosis, suspect));
+    if (record.answeredMs > 0) this.traffic.ended(record, cdr);
     // A change of pods explains most faults of such a call, and the outcomes of re-homing report those.
     if (record.formerPods.length > 0) return;
     if (record.answeredMs === 0) this.#countUnanswered(record, cdr);
-    else if (cdr.transferOf !== '') this.counts.add(keyOf('setup', record.legs[1]), 'normal');
+    else if (cdr.transferOf !== '') this.#countTransferred(record);
     else this.#countAnswered(record, cdr, signs);
+  }
+
+  #countTransferred(record: DialogRecord): void {
+    this.counts.add(keyOf('setup', record.legs[1]), 'normal');
+    this.traffic.answered(record);
   }
 
   #countUnanswered(record: DialogRecord, cdr: Cdr): void {
@@ -91,15 +106,19 @@ export class Diagnoses {
     }
     const hasPassed = cdr.diagnosis === 'cancelled' && record.ringMs > 0;
     const wasSent = cdr.destination !== '';
-    const key = keyOf('setup', wasSent ? callee : { ...callee, target: record.target, server: undefined });
+    const called = wasSent ? callee : { ...callee, target: record.target, server: undefined };
     const detail = cdr.endedBy === 'callee' ? cdr.calleeStatusLine.slice(0, 3) : '';
-    this.#count(record, key, hasPassed ? 'normal' : cdr.diagnosis, detail);
+    this.#count(record, keyOf('setup', called), hasPassed ? 'normal' : cdr.diagnosis, detail);
+    const { diagnosis } = cdr;
+    const example = this.#proofOf(record, diagnosis);
+    this.traffic.unanswered(called, { diagnosis, example, hasFailed: !hasPassed, isLast: true });
     if (record.ringMs > 0) this.counts.add(admissionOf(caller), 'normal');
   }
 
   #countAnswered(record: DialogRecord, cdr: Cdr, signs: CallSigns): void {
     const step = faultOf(cdr.diagnosis)?.step;
     if (signs.lacksAck) this.#passSetup(record);
+    this.#countDuration(record, cdr);
     if (step) {
       const { detail, part } = particularsOf(cdr, signs);
       const key = keyOf(step, record.legs[cdr.suspect === 'caller' ? 0 : 1], part);
@@ -108,7 +127,19 @@ export class Diagnoses {
     if (cdr.diagnosis === 'normal' || step === 'directAudio') this.#passRest(record, cdr, signs);
   }
 
-  #passSetup({ legs: [caller, callee] }: DialogRecord): void {
+  #countDuration(record: DialogRecord, cdr: Cdr): void {
+    const caller = firstCallerOf(record);
+    if (cdr.durationMs >= SHORT_CALL_MS) {
+      this.#talkers.add(caller.peer.address);
+      return;
+    }
+    const isKnown = this.#talkers.has(senderOf(caller));
+    this.traffic.endedSoon(record, cdr, isKnown ? exampleOf(caller.callId, '') : undefined);
+  }
+
+  #passSetup(record: DialogRecord): void {
+    const [caller, callee] = record.legs;
+    this.traffic.answered(record);
     this.counts.add(admissionOf(caller), 'normal');
     this.counts.add(keyOf('setup', callee), 'normal');
   }
@@ -135,9 +166,17 @@ export class Diagnoses {
       this.counts.add(key, diagnosis);
       return;
     }
-    const caller = firstCallerOf(record);
-    const isOfStrangers = !BEYOND_CALLERS.has(diagnosis) && !this.#callers.has(senderOf(caller));
-    this.counts.add({ ...key, isOfStrangers }, diagnosis, exampleOf(caller.callId, detail));
+    const isOfStrangers = this.#isOfStranger(record, diagnosis);
+    this.counts.add({ ...key, isOfStrangers }, diagnosis, exampleOf(firstCallerOf(record).callId, detail));
+  }
+
+  #isOfStranger(record: DialogRecord, diagnosis: Diagnosis): boolean {
+    return !BEYOND_CALLERS.has(diagnosis) && !this.#callers.has(senderOf(firstCallerOf(record)));
+  }
+
+  /** A call as an example of its diagnosis; undefined if a stranger may have provoked that. */
+  #proofOf(record: DialogRecord, diagnosis: Diagnosis): Example | undefined {
+    return this.#isOfStranger(record, diagnosis) ? undefined : exampleOf(firstCallerOf(record).callId, '');
   }
 
   #countRefusal({ callId, rule }: Cdr, sender: Sender): void {

@@ -3,7 +3,7 @@ import type { StepFacts } from '../../cluster/facts-message.ts';
 
 /** A count has the calls of the last minute. If those are few, it has the last ten calls of five minutes. */
 export const WINDOW_MS = 60_000;
-const FEW = { calls: 10, ms: 300_000 };
+export const FEW = { calls: 10, ms: 300_000 };
 const SLOT_MS = 2_000;
 /** For this long after a call has passed a step, the step is known to work, in ms. */
 export const WORKING_MS = 600_000;

@@ -85,6 +85,7 @@ export class CallResults implements RequestWatcher {
     const { reach } = this.#parts;
     const row = reach.listedAt(request.flow);
     if (!row) return;
+    this.#parts.servers.probes.noteResponse(row);
     const witness = from?.via;
     // A call through a gateway counts, too, if all pods reach the target through the one that has registered there.
     if (!row.hasConnected && (witness === undefined || !reach.matters(row)))
@@ -105,10 +106,11 @@ export class CallResults implements RequestWatcher {
    * choose.
    */
   unanswered(request: ClientHandle, isRepeated: boolean): void {
-    const { comparisons, gateways, mesh, reach, surveys } = this.#parts;
+    const { comparisons, gateways, mesh, reach, servers, surveys } = this.#parts;
     const { flow } = request;
     const row = gateways.isBeyondReach(flow) ? undefined : reach.rowFor(flow);
     if (!row) return;
+    if (reach.listedAt(flow) === row && isNewCall(request)) servers.probes.noteMissedCall(row);
     const { via = mesh.pod } = flow;
     if (via !== mesh.pod) {
       // The gateway is asked to test its path. It may have no calls of its own at the server, and would not notice the

@@ -34,6 +34,9 @@ const CHECK_INTERVAL_MS = { least: 300_000, most: 3_600_000 };
 /** Whoever wants a check gets the result of one that has begun within this time, in ms. */
 const SHARED_MS = 1_000;
 
+/** Why a probe has failed that was sent, and has got no response. */
+export const NO_ANSWER = 'no answer';
+
 /** `unconfirmed`: there was no answer, but the pod itself may have been stalled or partitioned. */
 export type ProbeResult = 'answered' | 'silent' | 'unconfirmed';
 
@@ -42,6 +45,8 @@ export interface ProbeUser {
   settled(result: ProbeResult): void;
   /** The address has become available or unavailable. */
   changed(isUp: boolean, why: string): void;
+  /** Whether the server works, although it answers no probe. */
+  ignoresProbes(): boolean;
   /** Whether the server may get calls, and so is worth checking. */
   isChecked(): boolean;
   /** Returns how long a first check has to wait for those of other servers, in ms. */
@@ -305,7 +310,7 @@ export class AddressProber {
         const isUnsent = cause === 'transport' && this.server.transport === 'UDP';
         const hasStalled = runtime.lag.stalledMs - stalledMs > timeoutSeconds * 500;
         const isOwnFault = hasStalled || mesh.isolations !== isolations || !mesh.hearsMajority();
-        const why = cause === 'timeout' ? 'no answer' : 'cannot be reached';
+        const why = cause === 'timeout' ? NO_ANSWER : 'cannot be reached';
         this.#settle(
           probe,
           isUnsent || isOwnFault ? 'unconfirmed' : 'silent',
@@ -320,11 +325,12 @@ export class AddressProber {
     if (probe !== this.#open || !this.#probed.probe) return;
     const { failureThreshold, successThreshold } = this.#probed.probe;
     const isServed = result === 'answered' && !UNAVAILABLE.has(finding.status);
-    const isUp = isServed || this.#isUpAtGateway;
+    const isReached = isServed || this.#isUpAtGateway;
+    const isUp = isReached || (why === NO_ANSWER && this.#user.ignoresProbes());
     this.#open = undefined;
     this.#waitForNext();
     this.#note(this.#sentMs, finding);
-    this.#user.settled(isUp && result === 'silent' ? 'unconfirmed' : result);
+    this.#user.settled(isReached && result === 'silent' ? 'unconfirmed' : result);
     if (!isUp) this.#whyDown = why;
     this.#contradictions = isUp === this.#isUp ? 0 : this.#contradictions + 1;
     if (this.#contradictions < (this.#isUp ? failureThreshold : successThreshold)) return;

@@ -3,13 +3,18 @@ import { DEFAULT_PROBE, formatTarget, type TargetProbe } from '../../../schema/c
 import type { Runtime } from '../../base/runtime.ts';
 import type { ReachRow } from '../../cluster/reach/reach-table.ts';
 import type { TargetServer } from '../../transport/dns/target-hosts.ts';
-import { AddressProber, type AddressProberParts, type ProbeResult } from './address-prober.ts';
+import { AddressProber, NO_ANSWER, type AddressProberParts, type ProbeResult } from './address-prober.ts';
 import type { Server, ServerPath } from './server.ts';
 
 export type ServerProbesParts = AddressProberParts;
 
 /** The first checks of servers are so far apart, in ms. */
 const SPACING_MS = 20;
+/**
+ * Only calls can show whether a server works that may ignore OPTIONS. After it has left a call without a response, its
+ * target is tried last for `avoided`, and it counts as down for `down`, in ms.
+ */
+const MISSED_CALL_MS = { avoided: 60_000, down: 300_000 };
 
 /** Has a prober for each server and transport, and writes the results of the regular probes into the server. */
 export class ServerProbes {
@@ -65,6 +70,47 @@ export class ServerProbes {
     if (server.whyDown === '') return false;
     const probers = this.#probers.get(server) ?? [];
     return probers.some((each) => each.server.transport === transport && each.whyDown !== '');
+  }
+
+  /** Whether the probes of a server fail, but nothing shows that it is down: it may ignore OPTIONS. */
+  isUnproven(server: Server): boolean {
+    return this.#isUnproven(server, MISSED_CALL_MS.down);
+  }
+
+  /** Whether a server that counts as down should get a call, because nothing else can show that it works. */
+  needsCall(server: Server): boolean {
+    return this.#isUnproven(server, MISSED_CALL_MS.avoided);
+  }
+
+  #isUnproven(server: Server, withinMs: number): boolean {
+    return server.whyDown === NO_ANSWER && server.mayIgnoreProbes && !this.#hasMissedCall(server, withinMs);
+  }
+
+  /** Whether the target of a server is known to work without answering OPTIONS. */
+  ignoresProbes(server: Server): boolean {
+    return (
+      server.mayIgnoreProbes &&
+      !this.#hasMissedCall(server, MISSED_CALL_MS.down) &&
+      server.siblings.some(({ isHeard }) => isHeard)
+    );
+  }
+
+  #hasMissedCall({ missedCallMs }: Server, withinMs: number): boolean {
+    return this.#runtime.monotonicMs() - missedCallMs < withinMs;
+  }
+
+  /** The server of a row has responded to a request other than a probe. */
+  noteResponse(row: ReachRow): void {
+    const server = this.serverAt(row);
+    if (!server) return;
+    server.isHeard = true;
+    server.missedCallMs = -Infinity;
+  }
+
+  /** The server of a row has left a new call without a response. */
+  noteMissedCall(row: ReachRow): void {
+    const server = this.serverAt(row);
+    if (server) server.missedCallMs = this.#runtime.monotonicMs();
   }
 
   /** Whether a server that once answered has let as many probes pass in silence as its settings allow. */
@@ -130,6 +176,7 @@ export class ServerProbes {
     const probed = { ...path, target: server.target, probe };
     const prober = new AddressProber(this.#parts, probed, {
       isChecked: () => server.listing === 'ready',
+      ignoresProbes: () => this.ignoresProbes(server),
       takeTurn: this.#takeTurn.bind(this),
       settled: this.#settled.bind(this, server),
       changed: (isUp, why) => {

@@ -58,6 +58,12 @@ export class Server implements PeerAddress {
   whyDown = '';
   /** Whether it has ever answered a probe, of any pod. The silence of a server that ignores OPTIONS proves nothing. */
   hasAnswered = false;
+  /** Whether it has ever responded to a request other than a probe, or has placed a call, at any pod. */
+  isHeard = false;
+  /** When it last left a new call of this pod without a response, by `monotonicMs`. Any later response resets it. */
+  missedCallMs = -Infinity;
+  /** The servers of its target, itself included. */
+  siblings: readonly Server[] = [this];
   /** When it last answered a probe of this pod, by `wallMs`. */
   answeredMs = 0;
   /** Probes in a row that it has not answered, and that this pod has no reason to blame itself for. */
@@ -135,6 +141,11 @@ export class Server implements PeerAddress {
   get mayGetCalls(): boolean {
     if (!this.isReached) return false;
     return this.drainCause === undefined || this.drainCause === 'nodeCordoned';
+  }
+
+  /** Whether its target may ignore OPTIONS, because none of its servers has ever answered one. */
+  get mayIgnoreProbes(): boolean {
+    return !this.hasAnswered && !this.siblings.some(({ hasAnswered }) => hasAnswered);
   }
 
   /** Whether the pod does anything about its calls when it is lost. */

@@ -159,6 +159,8 @@ export class Servers {
       (each) => this.get(each.target, each, each) ?? this.#add(each.target, each, each.site),
     );
     for (const server of this.#all) this.#list(server, entries.get(server) ?? []);
+    for (const siblings of groupBy(this.#all, ({ target }) => target).values())
+      for (const server of siblings) server.siblings = siblings;
     this.#announce();
   }
 

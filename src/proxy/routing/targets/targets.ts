@@ -156,6 +156,12 @@ export class Targets {
     return this.servers.isDown(target, server);
   }
 
+  /** Whether a server is down only because it may ignore OPTIONS, so that its target must not be skipped. */
+  needsCall(target: string, address: TargetServer): boolean {
+    const server = this.servers.get(target, address);
+    return server !== undefined && this.servers.probes.needsCall(server);
+  }
+
   /** The servers of all targets but media relays. */
   get reports(): TargetReport[] {
     return [...this.servers.values()].map((server) => this.#reportOf(server));
@@ -179,8 +185,16 @@ export class Targets {
       ...(drainCause && { drains: DRAIN_CAUSES[drainCause] }),
       calls,
       ...restartReportOf(server),
+      ...this.#silenceOf(server),
       reach: this.servers.probes.rowsOf(server).map((row) => this.#pathReportOf(row)),
     };
+  }
+
+  #silenceOf(server: Server): Pick<TargetReport, 'silence'> {
+    const { probes } = this.servers;
+    if (probes.isUnproven(server)) return { silence: 'unproven' };
+    const isProbed = server.settings?.probe !== undefined && probes.has(server);
+    return isProbed && server.whyDown === '' && probes.ignoresProbes(server) ? { silence: 'ignored' } : {};
   }
 
   #pathReportOf(row: ReachRow): PathReport {

@@ -2,6 +2,7 @@ import { decode, encode } from '../../../../src/proxy/media/engines/bencode.ts';
 import { clusterProblems } from '../../../../src/proxy/admin/problems/cluster-problems.ts';
 import { loginProblems } from '../../../../src/proxy/admin/problems/login-problems.ts';
 import { ProblemList } from '../../../../src/proxy/admin/problems/problem-list.ts';
+import { targetProblems } from '../../../../src/proxy/admin/problems/target-problems.ts';
 import { mergedNotes, mergedProblems } from '../../../../src/schema/reports/listed-problem.ts';
 import { CallWorld, type Layout } from '../call-world.ts';
 import { PLAIN_HABITS, type Habits } from '../endpoints/phone-dialog.ts';
@@ -83,7 +84,12 @@ export class WatchedWorld {
   #watch(name: string): void {
     const proxy = this.calls.proxy(name);
     const list = new ProblemList(proxy.pod.runtime);
-    list.watch(clusterProblems(proxy.pod), () => loginProblems(proxy.pod));
+    const ofTargets = { ...proxy.pod, targetTls: { failures: { reports: [] } } };
+    list.watch(
+      clusterProblems(proxy.pod),
+      () => loginProblems(proxy.pod),
+      () => targetProblems(ofTargets),
+    );
     list.start();
     this.#lists.set(name, list);
     const { log } = proxy.pod.runtime;

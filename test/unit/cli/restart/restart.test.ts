@@ -106,7 +106,10 @@ test.each([
     'a broken path that its pod had yet to find again',
     (pod, ageMs) => pod === 'a' && (ageMs >= 7000 ? { notes: [PATH] } : serverIn('silent')),
   ],
-  ['a warning', (_, ageMs) => ageMs >= 0 && { problems: [{ ...DOWN, severity: 'warning' }] }],
+  [
+    'a warning',
+    (_, ageMs) => ageMs >= 0 && { problems: [{ ...DOWN, kind: 'ServerDown', severity: 'warning' }] },
+  ],
   ['a file that was just corrected', () => Date.now() < 10_000 && { problems: [BAD_FILE] }],
 ])('a restart is not stopped by %s', async (_, statusOf) => {
   expect(await restartWith(statusOf)).toEqual(['a,b,c', undefined]);

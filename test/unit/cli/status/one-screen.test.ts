@@ -24,7 +24,7 @@ const down = (pod, more) => entry('MemberDown', pod, `${pod} is down`, more);
 /** `silent` has the pods that this one does not hear. Each pod owns one shard. */
 function report(pod, { silent = [], ...more } = {}) {
   const others = PODS.filter((each) => each !== pod);
-  const server = { health: 'up', state: 'up', calls: 1200, why: '', paused: false };
+  const server = { names: [], health: 'up', state: 'up', calls: 1200, why: '', paused: false };
   return {
     ...IDLE_POD,
     pod,
@@ -89,10 +89,8 @@ test('a sound cluster fits into 24 lines of 100 columns, with its floating addre
   expect(lines[0]).toBe('Calls work, and are protected against the failure of a pod.');
   expect(lines.length).toBeLessThanOrEqual(24);
   expect(Math.max(...lines.map(({ length }) => length))).toBeLessThanOrEqual(100);
-  expect(
-    lines.filter((line) => /Roster number: 2|^edge-2 .* 192.0.2.10$|registered by edge-1$/.test(line)),
-  ).toHaveLength(3);
-  expect(lines.join()).not.toMatch(/shard|epoch|never tried/i);
+  expect(lines.filter((line) => /^edge-2 .* 192.0.2.10$|registered by edge-1$/.test(line))).toHaveLength(2);
+  expect(lines.join()).not.toMatch(/shard|epoch|roster|never tried/i);
 });
 
 test('a dead pod comes before its consequences, also in --check and on the page', async () => {
@@ -135,7 +133,7 @@ test('a dead carrier is one problem with its results', async () => {
     entry('TargetFailing', 'carrier', 'its calls have failed'),
   ];
   expect((await status(PODS.map((pod) => report(pod, { problems })))).slice(0, 5)).toEqual([
-    'Target carrier does not work. Other calls work, and are protected against the failure of a pod.',
+    'Target carrier does not work.',
     '',
     'CRITICAL: target carrier is down',
     '  Result: its calls have failed',
@@ -148,20 +146,22 @@ test('without a quorum, the dead pods come first, and the shards that are out of
   const shards = [{ shard: 's0', owner: 'edge-0', epoch: 1, role: 'none' }];
   const lines = await status([report('edge-2', { silent: PODS, ready: false, problems, shards })]);
   expect(lines.slice(0, 3)).toEqual([
-    'No pod is ready for new calls, and live calls are not protected.',
+    'No pod takes new calls. Live calls keep their audio, but are not protected.',
     '',
     'CRITICAL: edge-0 and edge-1 are down. There is no quorum.',
   ]);
-  expect(lines.join('\n')).toMatch(/SHARDS OUT OF SERVICE\nedge-0 +s0/);
+  expect(lines.join('\n')).toMatch(/^Out of service: 1 of 1 shards/m);
 });
 
-test('the first line says that calls have no owner, unless other pods act for the shards of an isolated pod', async () => {
+test('the first line says that calls cannot be hung up, unless other pods act for the shards of an isolated pod', async () => {
   const problems = [entry('ShardsOutOfService', '', 'shards that no pod acts for: s0'), down('edge-0')];
   const shards = [{ shard: 's0', owner: 'edge-0', epoch: 1, role: 'standby' }];
   const firstLine = async (...reports) => (await status(reports))[0];
-  expect(await firstLine(...withoutFirst({ problems, shards }))).toMatch(/^Some calls have no owner/);
+  expect(await firstLine(...withoutFirst({ problems, shards }))).toMatch(
+    /^Some calls cannot be held or hung up/,
+  );
   expect(await firstLine(...withoutFirst({ problems, shards, ready: false }))).toBe(
-    'No pod is ready for new calls, and some live calls have no owner.',
+    'No pod takes new calls. Live calls keep their audio, but some cannot be held or hung up.',
   );
   const isolated = report('edge-0', { problems, shards: [{ ...shards[0], shard: 'of-edge-1' }] });
   expect(await firstLine(isolated, ...withoutFirst({}))).toMatch(/^Some calls fail\./);
@@ -184,9 +184,108 @@ test.each([
   ['OutputFailing', 'critical', /^CDRs are being lost\. Calls work/],
   ['OutputFailing', 'warning', /^Calls work, and/],
   ['OfALaterRelease', 'critical', /^Some calls may fail\./],
-  ['PathBroken', 'critical', /^Calls work, but not all are protected/],
+  ['PathBroken', 'critical', /^Calls work, but are not all protected/],
   ['PathBroken', 'warning', /^Calls work, and/],
 ])('with %s as %s, the first line matches %s', async (kind, severity, verdict) => {
   const list = { [severity === 'note' ? 'notes' : 'problems']: [entry(kind, 'x', 'text', { severity })] };
   expect((await status(PODS.map((pod) => report(pod, list))))[0]).toMatch(verdict);
+});
+
+const SERVER = { health: 'unprobed', state: 'up', calls: 0, why: '', paused: false };
+const serverOf = (target, address, more) => ({ ...SERVER, target, address, names: [address], ...more });
+const trafficOf = (target, more) => ({ target, callsPerSecond: 1, failuresPerSecond: 0, ...more });
+const lineOf = (lines, start) => lines.find((line) => line.startsWith(start)).split(/  +/);
+
+test('the ASR and the ACD weigh each pod by its calls, and leave out a pod of 0.8', async () => {
+  const figures = [
+    { attempts: 90, asr: 0.5, ended: 30, acdSeconds: 100 },
+    { attempts: 10, asr: 1, ended: 10, acdSeconds: 200 },
+    {},
+  ];
+  const reports = PODS.map((pod, at) => report(pod, { traffic: [trafficOf('carrier', figures[at])] }));
+  expect(lineOf(await status(reports), 'carrier').slice(4, 7)).toEqual(['3.0', '55 %', '2m05s']);
+  const text = '3.0 calls/s, ASR 55 %, ACD 2m05s';
+  expect((await status(reports, '-o', 'wide')).join('\n')).toContain(text);
+  const watched = reports.map((last) => ({ name: last.pod, last, problem: '' }));
+  expect(clusterView(watched, '', []).targets[0].traffic).toBe(text);
+});
+
+test.each([
+  [[], 'not probed'],
+  [[0, 1], 'responds'],
+  [[1], 'last call failed'],
+  [[2, 1, 0], 'calls fail'],
+])(
+  'a server without a probe, whose last calls at the pods have had %j faults, shows "%s"',
+  async (faults, health) => {
+    const reports = PODS.map((pod, at) =>
+      report(pod, {
+        targets: [serverOf('carrier', 'sbc:5060')],
+        traffic:
+          at < faults.length
+            ? [trafficOf('carrier', { servers: [{ name: 'sbc:5060', faults: faults[at] }] })]
+            : [],
+      }),
+    );
+    expect(lineOf(await status(reports), 'carrier')[3]).toBe(health);
+  },
+);
+
+test('a target whose problem a pod of 0.8 lists is not shown as not probed', async () => {
+  const problems = [entry('TargetFailing', 'carrier', 'its calls have failed')];
+  const reports = PODS.map((pod) => report(pod, { problems, targets: [serverOf('carrier', 'sbc:5060')] }));
+  expect(lineOf(await status(reports), 'carrier')[3]).toBe('calls fail');
+});
+
+const [BEFORE, SINCE, AFTER] = ['00', '01', '02'].map((minute) => `2027-01-06T10:${minute}:00.000Z`);
+
+test.each([
+  [{ asr: 0, lost: 9 }, { answeredAt: BEFORE }, 'Calls to it fail.'],
+  [{ asr: 0, lost: 9 }, { answeredAt: AFTER }, 'Calls to it fail. Other calls work.'],
+  [{ asr: 0, wentOnTo: ['pbx'] }, { answeredAt: AFTER }, 'Its calls go on to pbx.'],
+  [{ asr: 0, lost: 2, wentOnTo: ['pbx'] }, {}, 'Its calls go on to pbx, but some have failed.'],
+  [{}, { answeredAt: AFTER }, 'Other calls work.'],
+])('with %j at a dead target, and %j at another, the first line adds "%s"', async (dead, other, text) => {
+  const problems = [entry('TargetDown', 'carrier', 'target carrier is down', { since: SINCE })];
+  const traffic = [trafficOf('carrier', dead), trafficOf('pbx', other)];
+  const [first] = await status(PODS.map((pod) => report(pod, { problems, traffic })));
+  expect(first).toBe(`Target carrier does not work. ${text}`);
+});
+
+test('calls do not go on to a target that is down too', async () => {
+  const problems = ['carrier', 'pbx'].map((target) => entry('TargetDown', target, 'down'));
+  const traffic = [trafficOf('carrier', { asr: 0, wentOnTo: ['pbx'] })];
+  const [first] = await status(PODS.map((pod) => report(pod, { problems, traffic })));
+  expect(first).toBe('Targets carrier and pbx do not work. Calls to them fail.');
+});
+
+test('the calls of a dead pod that have dropped, or have not moved, are counted apart', async () => {
+  const problems = [down('edge-0', { count: 20, dropped: 3, unmoved: 1 })];
+  expect((await status(withoutFirst({ problems })))[2]).toBe(
+    'WARNING: edge-0 is down. Of its calls, 40 have moved, 6 have dropped and 2 have not moved yet.',
+  );
+});
+
+test.each([
+  ['200 targets', (at) => `trunk-${at}`],
+  ['one target with 200 servers', () => 'farm'],
+])('a sound cluster with %s and three notes fits into 24 lines', async (_, targetOf) => {
+  const targets = Array.from({ length: 200 }, (_each, at) =>
+    serverOf(targetOf(at), `10.0.0.${at}:5060`, { calls: at, restartsUnnoticed: 'it accepts every request' }),
+  );
+  const notes = ['a', 'b', 'c'].map((rule) =>
+    entry('CallsRefused', rule, 'a scanner calls', { severity: 'note' }),
+  );
+  const lines = await status(PODS.map((pod) => report(pod, { targets, notes })));
+  expect(lines.length).toBeLessThanOrEqual(24);
+  expect(lines.join('\n')).toMatch(/^trunk-199 [^]*^Not shown: 19\d targets|^farm +200 servers +19900 /m);
+});
+
+test('among 200 targets, an idle one with a fault is shown', async () => {
+  const targets = Array.from({ length: 200 }, (_, at) =>
+    serverOf(`trunk-${at}`, `10.0.0.${at}:5060`, { calls: at, paused: at === 0 }),
+  );
+  expect(lineOf(await status(PODS.map((pod) => report(pod, { targets }))), 'trunk-0')[3]).toBe(
+    'paused (503)',
+  );
 });

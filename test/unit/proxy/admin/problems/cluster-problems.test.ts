@@ -9,14 +9,14 @@ import { LASTING_FAILURES } from '../../../../sim/calls/lasting-failures.ts';
 import { byName } from '../../../../sim/calls/sim-dns.ts';
 import { PBX, PHONES } from '../../../../sim/calls/sip-network.ts';
 
-async function watched(settings = {}, layout = {}) {
+async function watched(settings = {}, layout = {}, tablesOf = () => []) {
   const world = new CallWorld(1, 3, settings, layout);
   await world.run(4_000);
   const lists = world.pods.map((name) => {
     const { pod } = world.proxy(name);
     const list = new ProblemList(pod.runtime);
     list.watch(
-      clusterProblems(pod),
+      clusterProblems(pod, () => tablesOf(name)),
       () => nameProblems(pod.hostNames.failing),
       () => targetProblems({ ...pod, targetTls: { failures: { reports: [] } } }),
     );
@@ -40,6 +40,19 @@ test('a pod with other routes is named, but not while the configs are being chan
   expect(await after(20_000)).toEqual(['the config of C differs from that of A, B in routes']);
   world.configure({ routes: [] });
   expect(await after(5_000)).toEqual([]);
+});
+
+test('a pod with another table is named, but not while the table is being copied', async () => {
+  const digests = { A: 'new', B: 'new', C: 'old' };
+  const { after } = await watched({}, {}, (pod) => [
+    { path: 'number table of routes[0]', digest: digests[pod], source: 'blocked.csv' },
+  ]);
+  expect(await after(55_000)).toEqual([]);
+  expect(await after(15_000)).toEqual([
+    'the number table of routes[0] (blocked.csv) has another content at C than at A, B',
+  ]);
+  digests.C = 'new';
+  expect(await after(6_000)).toEqual([]);
 });
 
 test('a wrong clock is named', async () => {

@@ -3,7 +3,7 @@ import { meshProblems } from '../../../../../src/proxy/admin/problems/mesh-probl
 import { configProblems } from '../../../../../src/proxy/admin/problems/setting-problems.ts';
 import { meshReport, proxyConfig } from '../../fakes.ts';
 
-const UNPLANNED = { isPlanned: () => false, callsTakenFrom: () => 0 };
+const UNPLANNED = { isPlanned: () => false, callsTakenFrom: () => ({}) };
 
 test('a pod with another key is named for its key, and not as down', () => {
   const members = ['b', 'c'].map((pod) => ({ pod, role: 'proxy', alive: false, voter: true }));
