@@ -160,9 +160,15 @@ function propertiesOf(schema: StructuralSchema, isCopied = false): Record<string
   return Object.fromEntries(
     Object.entries(schema.properties ?? {}).map(([name, field]) => [
       name,
-      valuesSchema(field, isCopied || COPIED.includes(name)),
+      name === 'requests' ? requestsSchema(field) : valuesSchema(field, isCopied || COPIED.includes(name)),
     ]),
   );
+}
+
+/** A request of null turns off the default that the chart adds beside a limit. */
+function requestsSchema(field: StructuralSchema): ValuesSchema {
+  const request = { ...valuesSchema(field.additionalProperties ?? {}), type: ['number', 'string', 'null'] };
+  return { ...valuesSchema(field), properties: { cpu: request, memory: request } };
 }
 
 /**

@@ -20,7 +20,7 @@ nightlyDescribe('an operator with twenty SipClusters in one namespace', () => {
   const list = async (kind) => (await scene.fleet.api.list(kind, { namespace: NAMESPACE })).items;
   const isSound = ({ status }) =>
     ['Ready', 'Quorum', 'Applied'].every((type) =>
-      status?.conditions.some((each) => each.type === type && each.status === 'True'),
+      status?.conditions?.some((each) => each.type === type && each.status === 'True'),
     );
   const untilSound = () =>
     until(
