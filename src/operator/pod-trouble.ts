@@ -77,10 +77,7 @@ function containerTrouble(
   const ofImage = imageTrouble(image, reason, message);
   if (ofImage !== undefined) return ofImage;
   const ended = state?.terminated ?? lastState?.terminated;
-  if (!ready && ended !== undefined)
-    return name === PROXY_CONTAINER
-      ? `its container ${endText(ended)}${bindHint(ended, spec)}`
-      : `its container ${name} ${endText(ended)}`;
+  if (!ready && ended !== undefined) return exitTrouble(name, ended, spec);
   return reason === '' || TRANSIENT_REASONS.includes(reason) ? undefined : withMessage(reason, message);
 }
 
@@ -88,6 +85,11 @@ function imageTrouble(image: string, reason: string, message = ''): string | und
   if (IMAGE_REASONS.includes(reason)) return `its image ${image} cannot be pulled`;
   if (!message.includes('container has runAsNonRoot and image')) return undefined;
   return `its image ${image} has no numeric USER other than root: add one, or set podTemplate.securityContext.runAsUser`;
+}
+
+function exitTrouble(name: string, ended: { reason?: string; exitCode: number }, spec: Pod['spec']): string {
+  if (name !== PROXY_CONTAINER) return `its container ${name} ${endText(ended)}`;
+  return `its container ${endText(ended)}${bindHint(ended, spec)}`;
 }
 
 function endText({ reason, exitCode }: { reason?: string; exitCode: number }): string {

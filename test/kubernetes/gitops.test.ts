@@ -3,6 +3,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
+import { ROOT } from '../../scripts/repository.ts';
 import { VERSION } from '../../src/runtime/version.ts';
 import { until } from '../../workbench/until.ts';
 import { removeNamespace } from './e2e-cluster.ts';
@@ -86,7 +87,7 @@ describe('with the operator and a cluster in one repository,', () => {
       await gitOps.sync(await repository({ spec, proxies: `${image}-mistyped`, deadline: '30s' }));
       expect(await gitOps.verdict()).toMatchObject({ health: 'Failed' });
       await syncUntilHealthy(await repository({ spec }), changed);
-      await peers.hangUpAndCallAgain(calls);
+      expect(await peers.hangUpAndCallAgain(calls)).toEqual([]);
 
       const last = (await peers.placeCalls()).flat();
       await gitOps.sync((await repository()).filter(({ kind }) => kind !== 'SipCluster'));
@@ -114,7 +115,7 @@ describe('with the operator and a cluster in one repository,', () => {
 
   beforeAll(async () => {
     root = mkdtempSync(join(tmpdir(), 'rehome-last-release-'));
-    execFileSync('.ci/last-release', [root]);
+    execFileSync(join(ROOT, '.ci/last-release'), [root]);
     await begin();
     stopWebhook = await startPodWebhook(NAMESPACE, leaveOutPeerPorts);
   }, TIMEOUT_MS);
@@ -142,7 +143,7 @@ describe('with the operator and a cluster in one repository,', () => {
       expect(early).not.toEqual([]);
       const creators = pods.map(({ metadata }) => metadata.annotations['sip.rehome.dev/operator-version']);
       expect(creators).toEqual([VERSION, VERSION, VERSION]);
-      await peers.hangUpAndCallAgain(calls);
+      expect(await peers.hangUpAndCallAgain(calls)).toEqual([]);
     },
     TIMEOUT_MS,
   );

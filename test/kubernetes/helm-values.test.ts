@@ -74,7 +74,7 @@ describe.each([
         const calls = await peers.placeCalls();
         const headers = [[H.ReferTo, 'tel:+4930123456']];
         for (const [end] of calls) expect((await end.request('REFER', { headers })).status).toBe(202);
-        await peers.hangUp(calls);
+        expect(await peers.hangUp(calls)).toEqual([]);
       },
       TIMEOUT_MS,
     );
@@ -86,7 +86,7 @@ describe.each([
         await kubectlWith({ timeoutMs: TIMEOUT_MS }, 'delete', 'pod', 'calls-0', '-n', NAMESPACE);
         await until(isSettled, WITHIN_MS, 'three settled pods');
         expect(calls.flat().some(({ ledger }) => ledger.reinvites().length > 0)).toBe(true);
-        await peers.hangUpAndCallAgain(calls);
+        expect(await peers.hangUpAndCallAgain(calls)).toEqual([]);
       },
       TIMEOUT_MS,
     );
@@ -113,7 +113,7 @@ describe.each([
             return hasGivenUp && status.pods.filter(({ ready }) => ready).length === 3;
           };
           await until(isRestored, ROLLOUT_MS, 'three good pods');
-          await peers.hangUpAndCallAgain(calls);
+          expect(await peers.hangUpAndCallAgain(calls)).toEqual([]);
         },
         2 * ROLLOUT_MS,
       );
@@ -126,7 +126,7 @@ describe.each([
           await replacePods(() =>
             mustRun('bin/rehome', ['restart', '-n', NAMESPACE], { timeoutMs: ROLLOUT_MS }),
           );
-          await peers.hangUpAndCallAgain(calls);
+          expect(await peers.hangUpAndCallAgain(calls)).toEqual([]);
         },
         2 * ROLLOUT_MS,
       );
@@ -144,7 +144,7 @@ describe.each([
           });
           await rollOut(peers.values()).finally(() => (change.isOver = true));
           await Promise.all(loops);
-          await peers.hangUpAndCallAgain(calls);
+          expect(await peers.hangUpAndCallAgain(calls)).toEqual([]);
         },
         2 * ROLLOUT_MS,
       );

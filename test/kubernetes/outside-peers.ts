@@ -1,4 +1,3 @@
-import { expect } from '@jest/globals';
 import { readFile } from '../../scripts/repository.ts';
 import { hostPort } from '../../workbench/phones/phone-address.ts';
 import { Phone } from '../../workbench/phones/phone.ts';
@@ -54,7 +53,8 @@ export class OutsidePeers {
       for (const from of [carrier, pbxs[0], carrier, pbxs[1]]) {
         const name = `call-${this.#placed++}`;
         const caller = from.place({ address, port: from === carrier ? 5060 : 5070 }, name);
-        expect(await caller.established).toBe(200);
+        const status = await caller.established;
+        if (status !== 200) throw new Error(`a call through ${address} got ${status}`);
         const callee = (from === carrier ? pbxs : [carrier]).map((to) => to.named(name)).find(Boolean);
         await until(() => callee.state === 'answered', WITHIN_MS, 'the ACK');
         calls.push(calls.length % 4 < 2 ? [caller, callee] : [callee, caller]);
@@ -62,18 +62,25 @@ export class OutsidePeers {
     return calls;
   }
 
-  /** This machine may have routes to pods and Services, so a BYE that arrives does not prove enough, and the Contacts are checked too. */
-  async hangUp(calls): Promise<void> {
+  /**
+   * Ends calls, and resolves to what went wrong. This machine may have routes to pods and Services, so a BYE that arrives does not
+   * prove enough, and the Contacts are checked too.
+   */
+  async hangUp(calls): Promise<string[]> {
     const contacts = calls.flat().map(({ farContact }) => farContact);
-    expect(contacts.filter((contact) => !this.nodes.includes(contact.split(':')[0]))).toEqual([]);
+    const offNodes = contacts.filter((contact) => !this.nodes.includes(contact.split(':')[0]));
     const outcomes = await Promise.all(calls.map(([end]) => end.bye()));
-    expect(outcomes.map(({ status }) => status)).toEqual(calls.map(() => 200));
-    await until(() => calls.every(([, other]) => other.state === 'ended'), WITHIN_MS, 'the BYEs');
+    const faults = [
+      ...offNodes.map((contact) => `${contact} is no address of a node`),
+      ...outcomes.flatMap(({ status }) => (status === 200 ? [] : `a BYE got ${status}`)),
+    ];
+    if (faults.length === 0)
+      await until(() => calls.every(([, other]) => other.state === 'ended'), WITHIN_MS, 'the BYEs');
+    return faults;
   }
 
-  /** The BYEs of both sides arrive, and new calls pass through each node. */
-  async hangUpAndCallAgain(calls): Promise<void> {
-    await this.hangUp(calls);
-    await this.hangUp(await this.placeCalls());
+  /** The same for these calls, and then for new calls through each node. */
+  async hangUpAndCallAgain(calls): Promise<string[]> {
+    return [...(await this.hangUp(calls)), ...(await this.hangUp(await this.placeCalls()))];
   }
 }

@@ -7,18 +7,19 @@ const USUAL = { mesh: 7946, control: 7947, http: 9090 };
 const UNCOMMON = { mesh: 7613, control: 7614, http: 8757 };
 const NAMES = Object.keys(USUAL);
 
-/** Expects these ports in all pods, their probes and their config. */
-function expectPorts(cluster: SimulatedCluster, expected: typeof USUAL): void {
+/** The different sets of ports in the config of the pods, in the three pods and in their probes. */
+function portsOf(cluster: SimulatedCluster): object[] {
   const config = JSON.parse(cluster.observed().cluster.configMap.data['config.yaml']);
-  expect(NAMES.map((name) => config[name].bind)).toEqual(NAMES.map((name) => `$(POD_IP):${expected[name]}`));
-  expect(cluster.pods).toHaveLength(3);
-  for (const { manifest, metadata } of cluster.pods) {
+  const bound = Object.fromEntries(NAMES.map((name) => [name, Number(config[name].bind.split(':')[1])]));
+  const ofPods = [0, 1, 2].flatMap((index) => {
+    const { manifest, metadata } = cluster.pods[index];
     const [{ ports, readinessProbe }] = manifest.spec.containers;
     const offset = Number(metadata.name.split('-').at(-1)) * cluster.spec.portStep;
     const own = ports.filter(({ name }) => NAMES.includes(name));
-    expect(Object.fromEntries(own.map((each) => [each.name, each.containerPort - offset]))).toEqual(expected);
-    expect(readinessProbe.httpGet.port - offset).toBe(expected.http);
-  }
+    const declared = Object.fromEntries(own.map((each) => [each.name, each.containerPort - offset]));
+    return [declared, { ...declared, http: readinessProbe.httpGet.port - offset }];
+  });
+  return [...new Map([bound, ...ofPods].map((each) => [JSON.stringify(each), each])).values()];
 }
 
 function settled(spec: object): SimulatedCluster {
@@ -55,15 +56,15 @@ describe('a new cluster', () => {
     ],
     [{ ports: { mesh: 7000 } }, { ...USUAL, mesh: 7000 }],
   ])('with %j has the ports %j', (spec, ports) => {
-    expectPorts(settled(spec), ports);
+    expect(portsOf(settled(spec))).toEqual([ports]);
   });
 
   test('gets the uncommon ports when it changes to hostNetwork, and the usual ones when it changes back', () => {
     const cluster = settled({});
     rollOut(cluster, { hostNetwork: true });
-    expectPorts(cluster, UNCOMMON);
+    expect(portsOf(cluster)).toEqual([UNCOMMON]);
     rollOut(cluster, { hostNetwork: false });
-    expectPorts(cluster, USUAL);
+    expect(portsOf(cluster)).toEqual([USUAL]);
   });
 
   test('returns to its ports when a usual port that did not work is removed from the spec', () => {
@@ -75,7 +76,7 @@ describe('a new cluster', () => {
     cluster.change({ ports: undefined });
     cluster.settle();
     rollOut(cluster, { image: 'rehome:next' });
-    expectPorts(cluster, UNCOMMON);
+    expect(portsOf(cluster)).toEqual([UNCOMMON]);
   });
 });
 
@@ -86,21 +87,21 @@ describe('a cluster with hostNetwork, the usual ports and no status', () => {
     cluster.run(60);
     expect(cluster.pods).toEqual(before);
     rollOut(cluster, { image: 'rehome:next' });
-    expectPorts(cluster, USUAL);
+    expect(portsOf(cluster)).toEqual([USUAL]);
   });
 
   test('keeps its ports when it loses all pods', () => {
     const cluster = existing();
     for (const name of cluster.podNames) cluster.kill(name);
     cluster.run(30);
-    expectPorts(cluster, USUAL);
+    expect(portsOf(cluster)).toEqual([USUAL]);
   });
 
   test('moves only the port that is set', () => {
     const cluster = existing();
     cluster.run(30);
     rollOut(cluster, { ports: { mesh: 7000 } });
-    expectPorts(cluster, { ...USUAL, mesh: 7000 });
+    expect(portsOf(cluster)).toEqual([{ ...USUAL, mesh: 7000 }]);
   });
 });
 
