@@ -135,7 +135,7 @@ test.each([
 
 test('the statements in the docs work, with CDRs that came over TLS', async () => {
   const statements = readFile('docs/configure/cdrs.md').matchAll(/^```sql\n([^`]*)/gm);
-  const [bill, rates, retention, table] = [...statements].map(([, sql]) => sql);
+  const [bill, rates, , retention, table] = [...statements].map(([, sql]) => sql);
   await database.query(table);
   const tried = (target: string, status: number): object => ({
     target,
@@ -192,6 +192,68 @@ test('the statements in the docs work, with CDRs that came over TLS', async () =
   ]);
   await database.query(retention);
   expect(await database.query('SELECT 1 FROM cdrs')).toHaveLength(calls.length - 1);
+});
+
+const [SEARCH, TABLE, INDEXES] = ['SELECT start_time', 'CREATE TABLE cdrs', 'CREATE INDEX'].map(
+  (start) => new RegExp(`^\`\`\`sql\n(${start}[^\`]*)`, 'm').exec(readFile('docs/configure/cdrs.md'))[1],
+);
+
+/** Sends 5,000 calls of the ten days around that in the manual's query. Four of them are calls of its number on its day. */
+async function sendCalls(settings = {}): Promise<void> {
+  const calls = Array.from({ length: 5_000 }, (_, index) => ({
+    cdr: String(index),
+    start: new Date(Date.parse('2027-01-10') + index * 180_000).toISOString(),
+    from: `<sip:+49611${index}@10.0.0.1>;x=y`,
+    to: '<sip:reception@pbx.example>',
+    requestUri: 'sip:reception@10.0.0.2:5060',
+    assertedIdentity: '',
+    callingNumber: '',
+    calledNumber: '',
+  }));
+  calls[0].from = calls[2600].from = '"Zoë" <sip:+4930123456@10.0.0.1;user=phone>';
+  calls[2601].to = '<tel:030123456>';
+  calls[2602].assertedIdentity = '<sip:+4930123456@carrier.example>';
+  calls[2603].calledNumber = '+4930123456';
+  calls[2604].to = '<sip:+49301234567@4930123456.example>';
+  expect(await send(calls, settings)).toBeUndefined();
+}
+
+async function expectIndexedSearch(): Promise<void> {
+  await database.query('VACUUM ANALYZE cdrs');
+  const planOf = async (query: string) => JSON.stringify(await database.query(`EXPLAIN ${query}`));
+  const byTime = SEARCH.replace(/regexp_split[^]*?\]\s+AND/, '');
+  const byNumber = SEARCH.replace(/AND start_time.*/, '');
+  expect(await planOf(SEARCH)).not.toContain('Seq Scan');
+  expect(await planOf(byTime)).toMatch(/Index Scan (on|using) by_time_cdrs/);
+  expect(await planOf(byNumber)).toContain('Index Scan on by_number_cdrs');
+  expect(await database.query(byNumber)).toHaveLength(5);
+}
+
+test('the search of the manual finds a number without a full scan', async () => {
+  await sendCalls();
+  await expectIndexedSearch();
+  expect(await database.query(SEARCH)).toHaveLength(4);
+});
+
+test('a table without the indexes takes CDRs from a user who does not own it, also while the indexes are added', async () => {
+  await database.query(
+    `${TABLE}; CREATE USER writer PASSWORD 'w'; GRANT SELECT, INSERT, UPDATE ON cdrs TO writer`,
+  );
+  const settings = { uriFile: database.file('other', database.uri.replace(/rehome:.*@/, 'writer:w@')) };
+  await sendCalls(settings);
+  // An open transaction keeps the first index from being finished.
+  const holder = new pg.Client(database.uri);
+  await holder.connect();
+  await holder.query('BEGIN; LOCK cdrs IN ROW EXCLUSIVE MODE');
+  const adding = (async () => {
+    for (const statement of INDEXES.split(';\n').filter(Boolean)) await database.query(statement);
+  })();
+  const builds = () => database.query('SELECT 1 FROM pg_stat_progress_create_index');
+  await until(async () => (await builds()).length > 0, 60_000, 'the index');
+  expect(await send([{}], settings).finally(() => holder.end())).toBeUndefined();
+  await adding;
+  expect(await database.query('SELECT count(*) FROM cdrs')).toEqual([{ count: '5001' }]);
+  await expectIndexedSearch();
 });
 
 test('a table that is partitioned by month keeps one row for each CDR, with the highest revision', async () => {

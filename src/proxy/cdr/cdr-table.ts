@@ -16,13 +16,29 @@ const COLUMNS: readonly (readonly [name: string, type: string, value: string])[]
   ['record', 'jsonb', 'r'],
 ];
 
+const PARTY_FIELDS = ['from', 'assertedIdentity', 'callingNumber', 'to', 'requestUri', 'calledNumber'];
+/**
+ * The runs of digits in the parties of a call, without those of hosts. A query uses the index only if it has this very
+ * expression, so the manual has it too.
+ */
+const NUMBERS = `regexp_split_to_array(${PARTY_FIELDS.map((field) => `(record->>'${field}')`).join(" || ' ' || ")}, '(@[^ ]*|[^0-9])+')`;
+
 /** An escaped backslash, U+0000, or a character beyond ASCII, which jsonb refuses as an escape in some encodings. */
 const ESCAPE = /\\(?:\\|u(0000|(?!00[0-7])[\da-f]{4}))/g;
 
-/** The statement that creates the table of CDRs. */
-export function createStatement(table: string): string {
+/**
+ * The statements that create the table of CDRs and its indexes. They are only for a missing table: on one with many rows, they
+ * would block all writes, and they need its owner.
+ */
+export function createStatements(table: string): string[] {
   const columns = COLUMNS.map(([name, type]) => `${name} ${type}`).join(', ');
-  return `CREATE TABLE IF NOT EXISTS ${quoted(table)} (${columns}, PRIMARY KEY (cdr))`;
+  const index = (by: string): string =>
+    `CREATE INDEX IF NOT EXISTS "by_${by}_${table.slice(table.indexOf('.') + 1)}" ON ${quoted(table)}`;
+  return [
+    `CREATE TABLE IF NOT EXISTS ${quoted(table)} (${columns}, PRIMARY KEY (cdr))`,
+    `${index('time')} (start_time)`,
+    `${index('number')} USING gin (${NUMBERS})`,
+  ];
 }
 
 /**

@@ -2,7 +2,7 @@ import type { HostNames } from '../../runtime/address-lookup.ts';
 import { failureText } from '../../runtime/failure-text.ts';
 import type { PostgresSettings } from '../../schema/config/cdr-settings.ts';
 import type { CdrReceiver, DeliveryFailure } from './cdr-delivery.ts';
-import { keylessStatements, batchParameter, createStatement, upsertStatement } from './cdr-table.ts';
+import { keylessStatements, batchParameter, createStatements, upsertStatement } from './cdr-table.ts';
 import { Connector } from './postgres/connector.ts';
 import { isOutdated, readDatabase, type Database } from './postgres/database.ts';
 import { inEncodingOf } from './postgres/encoding.ts';
@@ -105,10 +105,10 @@ export class PostgresReceiver implements CdrReceiver {
         return;
       }
       if (codeOf(error) !== UNDEFINED_TABLE) throw error;
-      const create = createStatement(table);
+      const create = createStatements(table);
       // Pods that create the table at the same time would collide.
-      await session.run(LOCK, { text: create }).catch((cause: unknown) => {
-        throw new Error(`${failureText(cause)}, so run this: ${create}`);
+      await session.run(LOCK, ...create.map((text) => ({ text }))).catch((cause: unknown) => {
+        throw new Error(`${failureText(cause)}, so run this: ${create.join('; ')}`);
       });
       await session.run(upsert);
     }
