@@ -50,7 +50,7 @@ export class SharedConnections {
 
   /** Sends a request for another pod, and reports to that pod if this fails. */
   send(pod: string, flow: Flow, request: SipMessage, { text = request.text, mayConnect = false } = {}): void {
-    const { messenger, wire } = this.#parts;
+    const { connections, messenger, wire } = this.#parts;
     const key = clientKey(request);
     const failed = (): void => {
       if (key !== undefined) messenger.send(pod, { kind: 'unsent', key });
@@ -61,7 +61,13 @@ export class SharedConnections {
       return;
     }
     if (key !== undefined && request.method !== 'ACK') this.#open.set(key, pod);
-    wire.send(flow, text, failed);
+    // A message counts as sent, in traces too, only once its connection stands.
+    if (flow.transport === 'UDP' || connections.hasConnection(flow)) wire.send(flow, text, failed);
+    else
+      connections.open(flow, (isOpen) => {
+        if (isOpen) wire.send(flow, text, failed);
+        else failed();
+      });
   }
 
   /** Passes a response on to the pod whose request it answers; false if there is none. */
