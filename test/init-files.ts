@@ -1,8 +1,11 @@
+import { isIP } from 'node:net';
 import { parse } from 'yaml';
 import { CommandLine } from '../src/cli/command-line.ts';
 import { COMMANDS } from '../src/cli/command-table.ts';
 import { configsOf } from '../src/cli/init/config-files.ts';
+import { environmentOf } from '../src/cli/init/environment.ts';
 import { setupIn, type Setup } from '../src/cli/init/setup.ts';
+import { expandEnvironment } from '../src/schema/config/proxy-config-environment.ts';
 
 /** The addresses with which the manual runs `rehome init`. */
 const USUAL = { machines: '10.0.0.11,10.0.0.12,10.0.0.13', trunk: '198.51.100.9', servers: '10.0.0.21' };
@@ -13,9 +16,14 @@ export function setupOf(options: Record<string, string>): Setup {
   return setupIn(new CommandLine(COMMANDS.init, words));
 }
 
-/** The config of each machine, as a document. */
+/** The config of each machine as a document, with its variables filled in. A host name gets the address 192.0.2.1. */
 export function configsOfInit(options: Record<string, string> = {}) {
-  return [...configsOf(setupOf(options)).values()].map((text) => parse(text));
+  const setup = setupOf(options);
+  const { proxy, witness } = configsOf(setup);
+  return setup.machines.map((machine) => {
+    const environment = environmentOf(machine, isIP(machine.host) ? machine.host : '192.0.2.1');
+    return expandEnvironment(parse(machine.isWitness ? witness : proxy), environment).document;
+  });
 }
 
 /** Follows "Using a recipe" in docs/start/install-linux.md. */

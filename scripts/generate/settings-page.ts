@@ -32,7 +32,7 @@ a [JSON Schema](proxy-config.schema.json) of the usual spelling. [Errors](errors
 ## Paths and variables in a config file
 
 - Relative paths are relative to the working directory of the process. A key file that is not there is sought beside the config file.
-- \`$(NAME)\` in a string is replaced by an environment variable: \`POD_NAME\`, \`POD_UID\`, \`POD_IP\`, \`HOST_IP\`, \`NODE_NAME\`, \`ZONE\`, \`PORT_OFFSET\`, or any that starts
+- \`$(NAME)\` in a string is replaced by an environment variable: \`POD_NAME\`, \`POD_UID\`, \`POD_IP\`, \`HOST_IP\`, \`OUTSIDE_IP\`, \`INSIDE_IP\`, \`NODE_NAME\`, \`ZONE\`, \`PORT_OFFSET\`, or any that starts
   with \`ADVERTISE_\`. Write \`$$(NAME)\` to keep the text.
 
 ## Spellings

@@ -352,7 +352,7 @@ const SPECS = {
   init: {
     group: OFFLINE,
     operands: [],
-    summary: 'write configs, a key and the files that start them, for machines without Kubernetes',
+    summary: 'write a config, its keys and the files that start it, for machines without Kubernetes',
     options: INIT_OPTIONS,
     notes: [
       'Calls from the trunk go to the servers, and calls from the servers go to the trunk. It overwrites nothing.',

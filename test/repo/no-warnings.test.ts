@@ -4,13 +4,12 @@ import { join } from 'node:path';
 import { afterAll, expect, test } from '@jest/globals';
 import { ROOT, readFile } from '../../scripts/repository.ts';
 import { readProxyConfig } from '../../src/cli/config-file/proxy-config-file.ts';
-import { configsOf } from '../../src/cli/init/config-files.ts';
 import { warningsAbout } from '../../src/proxy/base/config-warnings/config-warnings.ts';
 import { routingWarnings } from '../../src/proxy/base/config-warnings/routing-warnings.ts';
 import { defaultCallers, listenersByTarget } from '../../src/schema/config/proxy-config.ts';
 import { parseSipClusterSpec } from '../../src/schema/resources/sip-cluster.ts';
 import { parseAllDocuments } from 'yaml';
-import { setupOf } from '../init-files.ts';
+import { configsOfInit } from '../init-files.ts';
 import { LAST_RELEASE } from '../releases/recordings.ts';
 
 // static-recipes.test.ts adds each recipe to the files of `rehome init`, and the tests of the chart read its values.
@@ -50,8 +49,8 @@ test.each([
   { balancer: '198.51.100.1,10.0.0.1', 'balancer-tls': 'sip.example' },
 ])('the files of "rehome init" with %j load without a warning', (options) => {
   const file = join(folder, 'config.yaml');
-  for (const text of configsOf(setupOf(options)).values()) {
-    writeFileSync(file, text);
+  for (const config of configsOfInit(options)) {
+    writeFileSync(file, JSON.stringify(config));
     expect(complaintsAbout(file)).toEqual([]);
   }
 });

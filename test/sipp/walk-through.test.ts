@@ -7,6 +7,7 @@ import { promisify } from 'node:util';
 import { afterAll, expect, test } from '@jest/globals';
 import { parse, stringify } from 'yaml';
 import { readFile, ROOT } from '../../scripts/repository.ts';
+import { readProxyConfig } from '../../src/cli/config-file/proxy-config-file.ts';
 import { at } from '../../workbench/free-network.ts';
 import { Phone } from '../../workbench/phones/phone.ts';
 import { until } from '../../workbench/until.ts';
@@ -59,24 +60,23 @@ async function untilPrinted(command: string, wanted: RegExp): Promise<void> {
   );
 }
 
-/** Returns the whole config. */
-function editConfig(pod: string, sections: object) {
+function editConfig(pod: string, sections: object): void {
   const file = join(folder, pod, 'config.yaml');
   const config = { ...parse(readFileSync(file, 'utf8')), ...sections };
   writeFileSync(file, stringify(config));
-  return config;
 }
 
 /** Does what the systemd unit does, and lets the commands find the pod as they would on its machine. */
 function startPod(pod: string): void {
-  const { http } = editConfig(pod, { dataDir: join(folder, pod, 'data') });
+  editConfig(pod, { dataDir: join(folder, pod, 'data') });
+  const { http } = readProxyConfig(join(folder, pod, 'config.yaml'), {}).value;
   const child = spawn(join(ROOT, 'bin/rehome'), ['proxy', '--config', `${pod}/config.yaml`], {
     cwd: folder,
     env,
     stdio: 'ignore',
   });
   closing.push(() => child.kill('SIGKILL'));
-  Object.assign(env, { REHOME_URL: http.bind, REHOME_TOKEN: http.adminToken });
+  Object.assign(env, { REHOME_URL: http.bind.address, REHOME_TOKEN: http.adminToken });
 }
 
 test('docs/start/install-linux.md leads from rehome init to the bill for a call that has passed a drill', async () => {

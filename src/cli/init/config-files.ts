@@ -9,6 +9,7 @@ import { LOCAL_CONFIG } from '../pods/find-pods.ts';
 import { INSIDE_PORT, proxiesOf, SECURE_PORT, type Machine, type Setup } from './setup.ts';
 
 const ALL_ADDRESSES = '0.0.0.0';
+const OWN_ADDRESS = '$(POD_IP)';
 /** The folder with the login at the carrier, beside the config. */
 export const LOGIN_FOLDER = 'trunk';
 
@@ -22,45 +23,54 @@ type ListenerName = keyof typeof LISTENERS;
 /** A line of the file, or several, or none. */
 type Lines = string | false | undefined | readonly Lines[];
 
-/** The config of each machine by the name of its pod, with a fresh key and fresh tokens. */
-export function configsOf(setup: Setup): Map<string, string> {
-  const [key, token, adminToken] = [newSecret(), newSecret(), newSecret()];
-  const configOf = (machine: Machine): Lines => [
+/**
+ * The config that all proxies share, and that of a witness, which ends before the listeners. Both have fresh keys and
+ * tokens, and take the values of each machine from its file `environment`.
+ */
+export function configsOf(setup: Setup): { proxy: string; witness: string } {
+  const hasNames = setup.machines.some(({ host }) => isIP(host) === 0);
+  const shared = [
     `cluster: '${setup.cluster}'`,
-    `pod: ${machine.pod}`,
-    machine.isWitness && 'role: witness',
-    `dataDir: /var/lib/rehome/${machine.pod}`,
+    'pod: $(POD_NAME) # such variables come from the file "environment" beside this one',
+    'dataDir: /var/lib/rehome/$(POD_NAME)',
     'roster:',
     '  members:',
     setup.machines.map(memberOf),
     'mesh:',
     // On its own machine, a host name often stands for a loopback address.
-    isIP(machine.host) === 0 && `  bind: '${formatHostPort(ALL_ADDRESSES, MESH_PORT)}'`,
+    hasNames && `  bind: '${formatHostPort(ALL_ADDRESSES, MESH_PORT)}'`,
     '  keys: # whoever knows this key can read and take over calls',
-    `    - { id: first, secret: '${key}' }`,
+    `    - { id: first, secret: '${newSecret()}' }`,
     'http:',
-    `  bind: '${formatHostPort(boundAddressOf(machine), HTTP_PORT)}'`,
-    `  token: '${token}' # REHOME_TOKEN for all commands but hangup and restart`,
-    `  adminToken: '${adminToken}' # also for those`,
-    !machine.isWitness && [listenersOf(machine, setup), routingOf(setup)],
+    `  bind: '${hasNames ? ALL_ADDRESSES : OWN_ADDRESS}:${HTTP_PORT}'`,
+    `  token: '${newSecret()}' # REHOME_TOKEN for all commands but hangup and restart`,
+    `  adminToken: '${newSecret()}' # also for those`,
   ];
-  return new Map(setup.machines.map((machine) => [machine.pod, textOf(configOf(machine))]));
+  const tokens = [
+    'tokens:',
+    "  keys: # this key signs the token in each call's Contact",
+    `    - { id: first, secret: '${newSecret()}' }`,
+  ];
+  return {
+    proxy: textOf([shared, tokens, listenersOf(setup, hasNames), routingOf(setup)]),
+    witness: textOf(['role: witness', shared]),
+  };
 }
 
 function memberOf({ host, isWitness, pod }: Machine): string {
   return `    - { pod: ${pod}, ${isWitness ? 'role: witness, ' : ''}mesh: '${formatHostPort(host, MESH_PORT)}' }`;
 }
 
-function boundAddressOf({ host }: Machine): string {
-  return isIP(host) === 0 ? ALL_ADDRESSES : host;
-}
-
-function listenersOf(machine: Machine, setup: Setup): Lines {
-  const { balancer, floating, servers, trunk, trunkSources } = setup;
-  const bind = floating ? ALL_ADDRESSES : boundAddressOf(machine);
+function listenersOf(setup: Setup, hasNames: boolean): Lines {
+  const { balancer, floating, machines, servers, trunk, trunkSources } = setup;
+  const [first] = machines;
+  const outside = first?.outside === undefined ? OWN_ADDRESS : '$(OUTSIDE_IP)';
+  const inside = first?.inside === undefined ? OWN_ADDRESS : '$(INSIDE_IP)';
+  const bindOf = (address: string): string =>
+    address === OWN_ADDRESS && (floating || hasNames) ? ALL_ADDRESSES : address;
   const listenerOf = (name: ListenerName): Lines => [
     `  - name: ${name}`,
-    `    bind: '${bind}'`,
+    `    bind: '${bindOf(name === 'inside' ? inside : outside)}'`,
     `    port: ${LISTENERS[name].port}`,
     `    transports: [${LISTENERS[name].transports}]`,
     contactOf(name, setup),
@@ -71,10 +81,10 @@ function listenersOf(machine: Machine, setup: Setup): Lines {
     listenerOf('outside'),
     `    sources: ${listOf(callers)} # who may call`,
     !balancer &&
-      `    advertise: { address: '${machine.advertised ?? machine.host}' } # behind NAT, the public address`,
+      `    advertise: { address: '${first?.advertised === undefined ? outside : '$(ADVERTISE_OUTSIDE)'}' } # behind NAT, the public address`,
     listenerOf('inside'),
     `    sources: ${listOf(servers.map(({ address }) => address))}`,
-    bind === ALL_ADDRESSES && `    advertise: { address: '${machine.host}' }`,
+    bindOf(inside) === ALL_ADDRESSES && `    advertise: { address: '${inside}' }`,
     balancer?.tlsName !== undefined && [listenerOf('secure'), `    sources: ${listOf(callers)}`],
   ];
 }

@@ -27,7 +27,7 @@ function systemdSteps({ balancer, login, machines }: Setup): string {
   return `Copy ${balancer ? "each pod's folder" : 'each folder'} to its machine, where rehome has to be installed for all users. Run this in it, as root:
 
   useradd --system --user-group rehome
-  install -D -m 640 -g rehome config.yaml ${LOCAL_CONFIG}
+  install -D -m 640 -g rehome -t ${dirname(LOCAL_CONFIG)} config.yaml environment
 ${login ? `  install -D -m 640 -g rehome -t ${folder} ${LOGIN_FOLDER}/*${onlyProxies}\n` : ''}  install -m 644 rehome.service /etc/systemd/system/
   systemctl enable --now rehome
 `;
@@ -85,16 +85,9 @@ Then "sudo rehome status" on any of them shows the cluster.
 `;
 }
 
-function notes({ balancer, floating, machines, trunk, trunkSources }: Setup): string[] {
-  const named = machines.filter(({ host, isWitness }) => !isWitness && isIP(host) === 0);
-  const who = named.some(({ advertised }) => advertised === undefined)
-    ? 'The trunk and the servers'
-    : 'The servers';
+function notes({ balancer, floating, trunk, trunkSources }: Setup): string[] {
   const guessesSources = trunkSources.length === 0 && trunk.some(({ address }) => isIP(address) === 0);
   return [
-    named.length > 0
-      ? `${who} get the host names of the machines in Contact, and must be able to resolve them.\n`
-      : '',
     guessesSources
       ? 'Only the addresses of the name of the trunk may call. If the carrier publishes further networks, use --trunk-sources.\n'
       : '',

@@ -24,6 +24,12 @@ export const INIT_OPTIONS: Readonly<Record<string, OptionSpec>> = {
     repeats: true,
     help: 'the control ports of rtpengine, to relay all audio',
   },
+  outside: {
+    value: 'IP,...',
+    repeats: true,
+    help: "each machine's address for the trunk, if it is not that in --machines",
+  },
+  inside: { value: 'IP,...', repeats: true, help: 'the same for the servers' },
   public: { value: 'IP,...', repeats: true, help: 'behind NAT, the public address of each machine' },
   floating: { value: 'IP', help: "a free IPv4 address in the machines' subnet, which keepalived moves" },
   interface: { value: 'NAME', default: 'eth0', help: 'the network interface for that address (eth0)' },

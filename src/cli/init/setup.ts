@@ -14,12 +14,17 @@ export const INSIDE_PORT = 5070;
 export const SECURE_PORT = 5061;
 
 const HOST_NAME = /^[a-z\d](?:[a-z\d.-]*[a-z\d])?$/i;
+/** The options that give each proxy's machine a further address. */
+const OWN_ADDRESSES = ['outside', 'inside', 'public'];
 
 /** A machine of the cluster. */
 export interface Machine {
   readonly pod: string;
   /** An IP address or a host name. */
   readonly host: string;
+  /** Its addresses for the trunk and for the servers, if they are not that of `host`. */
+  readonly outside?: string | undefined;
+  readonly inside?: string | undefined;
   /** Its public address behind NAT. */
   readonly advertised?: string | undefined;
   readonly isWitness: boolean;
@@ -108,7 +113,7 @@ function listIn(line: CommandLine, option: string): string[] {
 }
 
 function machinesIn(line: CommandLine, cluster: string): Machine[] {
-  const [hosts, advertised] = [listIn(line, 'machines'), listIn(line, 'public')];
+  const hosts = listIn(line, 'machines');
   const witnesses = line.has('witness') ? [line.text('witness')] : [];
   const voters = [...hosts, ...witnesses];
   const wrong = voters.find((host) => isIP(host) === 0 && (!HOST_NAME.test(host) || /^[\d.]+$/.test(host)));
@@ -122,17 +127,27 @@ function machinesIn(line: CommandLine, cluster: string): Machine[] {
     throw new UsageError(
       'a failover needs a quorum, so the number of machines must be odd: name three with --machines, or two and a small third one with --witness',
     );
-  if (![0, hosts.length].includes(advertised.length) || advertised.some((each) => isIP(each) === 0))
-    throw new UsageError('--public must have one IP address for each machine');
+  const [outside, inside, advertised] = OWN_ADDRESSES.map((option) =>
+    addressesIn(line, option, hosts.length),
+  );
   return [
     ...hosts.map((host, index) => ({
       pod: `${cluster}-${index}`,
       host,
-      advertised: advertised[index],
+      outside: outside?.[index],
+      inside: inside?.[index],
+      advertised: advertised?.[index],
       isWitness: false,
     })),
     ...witnesses.map((host) => ({ pod: `${cluster}-witness`, host, isWitness: true })),
   ];
+}
+
+function addressesIn(line: CommandLine, option: string, count: number): string[] {
+  const addresses = listIn(line, option);
+  if (![0, count].includes(addresses.length) || addresses.some((each) => isIP(each) === 0))
+    throw new UsageError(`--${option} must have one IP address for each machine in --machines`);
+  return addresses;
 }
 
 function floatingIn(
@@ -149,6 +164,11 @@ function floatingIn(
     );
   if (line.has('public'))
     throw new UsageError('--floating cannot be combined with --public: behind NAT, use a load balancer');
+  const side = ['outside', 'inside'].find((option) => line.has(option));
+  if (side !== undefined)
+    throw new UsageError(
+      `--floating cannot be combined with --${side}: both sides share the floating address`,
+    );
   if (!/^[\w.-]{1,15}$/.test(device)) throw new UsageError(`"${device}" is not the name of an interface`);
   return { address, device };
 }
@@ -175,9 +195,11 @@ function checkBalanced(line: CommandLine, proxies: readonly Machine[], addresses
     throw new UsageError('with --balancer, name the machines by their IPv4 addresses, which nftables needs');
   if (proxies.some(({ host }) => addresses.includes(host)))
     throw new UsageError('--balancer must be a further machine, and not that of a proxy');
-  const other = ['floating', 'public'].find((option) => line.has(option));
+  const other = ['floating', ...OWN_ADDRESSES].find((option) => line.has(option));
   if (other !== undefined)
-    throw new UsageError(`--balancer cannot be combined with --${other}: the trunk knows only the balancer`);
+    throw new UsageError(
+      `--balancer cannot be combined with --${other}: the trunk and the servers send to the balancer`,
+    );
 }
 
 function loginIn(line: CommandLine): TrunkLogin | undefined {

@@ -8,6 +8,7 @@ import { briefProblemsText, problemListText } from './problems-text.ts';
 import { showReports } from '../pods/show-reports.ts';
 import { briefTables } from './brief-tables.ts';
 import { explainedProblems } from './explained-problems.ts';
+import { keysText } from './keys-text.ts';
 import { countsText, missingPods } from './pod-rows.ts';
 import { verdictOf } from './verdict.ts';
 import { wideTables } from './wide-tables.ts';
@@ -27,7 +28,7 @@ export function runStatus(line: CommandLine, context: ConsoleContext): Promise<n
       const head = [
         `${printable(verdictOf(pods, entries).text)}\n`,
         isWide ? problemListText(entries) : briefProblemsText(explainedProblems(entries, pods)),
-        countsText(pods, missing, isWide),
+        countsText(pods, missing, isWide) + keysText(pods),
       ];
       const parts = [...head, ...(isWide ? wideTables(pods, missing) : briefTables(pods, missing, head))];
       return parts.filter((part) => part !== '').join('\n');

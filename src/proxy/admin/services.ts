@@ -15,6 +15,7 @@ import type { PodNetwork } from '../transport/pod-network.ts';
 import { AdminServer, type AdminSource } from './admin-server.ts';
 import { reportBindings } from './binding-reports.ts';
 import { reportWithPackets, reportCandidates } from './call-reports.ts';
+import type { PodKeys } from '../base/keys.ts';
 import { answerDrain } from './drain-requests.ts';
 import { reportEndedCalls } from './ended-call-reports.ts';
 import { shouldLoseConnections } from './isolation.ts';
@@ -35,6 +36,7 @@ export interface AdminServices {
 /** What the process has beside its pod. */
 interface ReportedProcess {
   readonly accountFiles: ReadinessParts['accountFiles'];
+  readonly keys: PodKeys;
   readonly network: PodNetwork;
   readonly node: MeshNode;
   readonly numbers: NumbersServices;
@@ -54,7 +56,7 @@ type Given = Core &
 
 export function buildAdmin(
   given: Given,
-  { accountFiles, network, node, numbers: { tables }, problems, restart, voterFile }: ReportedProcess,
+  { accountFiles, keys, network, node, numbers: { tables }, problems, restart, voterFile }: ReportedProcess,
 ): AdminServices {
   const { config, desk, limitReports, live, recentCdrs, registrations, runtime, traces } = given;
   const parts = { ...given, ...network, accountFiles, node, problems, tables, voterFile };
@@ -67,7 +69,7 @@ export function buildAdmin(
     shouldLoseConnections: (readyPods) => shouldLoseConnections(given, readyPods),
     details: () => {
       problems.look();
-      return { ...podDetails(given, reports.status()), notes: problems.notes };
+      return { ...podDetails({ ...given, keys }, reports.status()), notes: problems.notes };
     },
     dialogs: (filter) => reportWithPackets(given, filter, runtime.wallMs()),
     outcomes: (id) => ({ pod: config.pod, outcomes: given.outcomes.ofCall(id) }),

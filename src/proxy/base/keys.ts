@@ -10,6 +10,7 @@ import { readTextFile } from '../../runtime/text-file.ts';
 import { WatchedFiles } from '../../runtime/watched-files.ts';
 import type { MeshKey, ProxyConfig } from '../../schema/config/proxy-config.ts';
 import { parseKeyFile, type KeySection } from '../../schema/config/proxy-config-keys.ts';
+import type { KeyReport } from '../../schema/reports/pod-report.ts';
 import type { ProxyMetrics } from './metrics.ts';
 
 type KeyConfig = Pick<ProxyConfig, 'mesh' | 'tokens' | 'control'>;
@@ -65,6 +66,19 @@ export class PodKeys {
     this.control.replace(config.control?.keys ?? []);
     if (changed) this.follow(changed);
     changed?.();
+  }
+
+  /** What each key is needed for, with these calls. Without `tokens.keys`, the mesh keys also sign the tokens. */
+  reports(calls: Iterable<TokenHolder>): KeyReport[] {
+    const ofCalls = this.tokens.inUse(calls);
+    const reportsOf = (section: KeyReport['section'], ids: string[], used: string[]): KeyReport[] =>
+      ids.map((id, index) => ({
+        section,
+        id,
+        use: index === 0 ? 'first' : used.includes(id) ? 'calls' : 'none',
+      }));
+    if (this.#config.tokens.keys === undefined) return reportsOf('mesh', this.mesh.ids, ofCalls);
+    return [...reportsOf('mesh', this.mesh.ids, []), ...reportsOf('tokens', this.tokens.ids, ofCalls)];
   }
 
   stop(): void {

@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { parse } from 'yaml';
 import { runInit } from '../../../../src/cli/init/command.ts';
 import { UNIT } from '../../../../src/cli/init/systemd-unit.ts';
+import { planConfigChange } from '../../../../src/cli/plan/config-change.ts';
 import { podAt } from '../../../../src/cli/pods/ask-pods.ts';
 import { podsOfConfig, withTokenOf } from '../../../../src/cli/pods/local-pods.ts';
 import { setupWarnings } from '../../../../src/cli/config-file/named-files-check.ts';
@@ -19,10 +20,21 @@ const PLAIN = {
   servers: '10.0.0.21,10.0.0.22:5080',
 };
 const BALANCER = '198.51.100.1,10.0.0.1';
+const HOSTS = {
+  'a.example.com': ['10.0.0.11', 'fd00::1'],
+  'b.example.com': ['10.0.0.12'],
+  c: ['10.0.0.13'],
+  self: ['127.0.1.1'],
+  twice: ['10.0.0.14', '198.51.100.14'],
+};
+const NAMES = 'a.example.com,b.example.com,c';
+const [OUTSIDE, INSIDE] = ['198.51.100', '172.16.0'].map((net) => `${net}.11,${net}.12,${net}.13`);
+const findAddresses = (host: string) =>
+  HOSTS[host] ? Promise.resolve(HOSTS[host]) : Promise.reject(new Error('ENOTFOUND'));
 const init = (options = {}) =>
   new TestCluster().run(
     'init',
-    runInit,
+    (line, output) => runInit(line, output, findAddresses),
     Object.entries({ ...PLAIN, dir, ...options }).map(([name, value]) =>
       value === true ? `--${name}` : `--${name}=${value}`,
     ),
@@ -44,13 +56,15 @@ test.each([
     public: '203.0.113.1,203.0.113.2,203.0.113.3',
   },
   { machines: 'a.example.com,b.example.com,c', trunk: 'sip.example.com', servers: 'pbx.example.com' },
+  { outside: OUTSIDE, inside: INSIDE },
   { floating: '10.0.0.10', relays: '10.0.0.31:2223,relay.example.com:2223', compose: true },
   { balancer: BALANCER, trunk: 'sip.example.com', servers: 'pbx.example.com' },
   { balancer: '10.0.0.1, 10.0.0.1', 'balancer-tls': 'sip.example.com', relays: '10.0.0.31:2223' },
-])('the configs for %j have no warning, and share a key that only their owner reads', async (options) => {
+])('the machines for %j share one config without a warning, which only its owner reads', async (options) => {
   expect(await init(options)).toMatchObject({ code: 0, stderr: '' });
   expect(warningsAbout(configOf('edge-0'))).toEqual([]);
-  expect(configOf('edge-2').mesh.keys).toEqual(configOf('edge-0').mesh.keys);
+  expect(readFileSync(fileOf('edge-2'), 'utf8')).toBe(readFileSync(fileOf('edge-0'), 'utf8'));
+  expect(configOf('edge-2')).toMatchObject({ pod: 'edge-2', dataDir: '/var/lib/rehome/edge-2' });
   expect(statSync(fileOf('edge-1')).mode & 0o777).toBe(0o600);
 });
 
@@ -62,6 +76,51 @@ test.each([
   await init(options);
   const trunk = configOf('edge-0').targets.find(({ name }) => name === 'trunk');
   expect([trunk.requestHost, trunk.sources]).toEqual(['Own', sources]);
+});
+
+test.each([
+  [{}, ['10.0.0.12 10.0.0.12', '10.0.0.12 10.0.0.12']],
+  [{ outside: OUTSIDE }, ['198.51.100.12 198.51.100.12', '10.0.0.12 10.0.0.12']],
+  [{ inside: INSIDE, public: OUTSIDE }, ['10.0.0.12 198.51.100.12', '172.16.0.12 172.16.0.12']],
+  [{ machines: NAMES }, ['0.0.0.0 10.0.0.12', '0.0.0.0 10.0.0.12']],
+  [{ machines: NAMES, outside: OUTSIDE }, ['198.51.100.12 198.51.100.12', '0.0.0.0 10.0.0.12']],
+  [
+    { machines: 'x,y,z', outside: OUTSIDE, inside: INSIDE },
+    ['198.51.100.12 198.51.100.12', '172.16.0.12 172.16.0.12'],
+  ],
+])('with %j, the listeners of the second machine bind and advertise %j', async (options, addresses) => {
+  await init(options);
+  expect(configOf('edge-1').listeners.map(({ advertise, bind }) => `${bind} ${advertise.address}`)).toEqual(
+    addresses,
+  );
+});
+
+test.each([
+  ['self', 'self is 127.0.1.1 here'],
+  ['twice', 'twice is 10.0.0.14, 198.51.100.14 here'],
+  ['unknown', 'unknown has no address here'],
+])('the machine %s is refused with a remedy, since its name does not tell its address', async (name, why) => {
+  const { stderr } = await init({ machines: `a.example.com,b.example.com,${name}` });
+  expect([stderr, readdirSync(dir)]).toEqual([expect.stringMatching(`${why}.*--outside and --inside`), []]);
+});
+
+test('tokens have a key of their own', async () => {
+  await init();
+  const { mesh, tokens } = configOf('edge-0');
+  expect(new Set([...mesh.keys, ...tokens.keys].map(({ secret }) => secret)).size).toBe(2);
+});
+
+test('a draft of the config in another folder is planned with the variables of the file in force', async () => {
+  await init();
+  const draft = join(dir, 'draft.yaml');
+  writeFileSync(draft, readFileSync(fileOf('edge-1'), 'utf8').replace('LeastCalls', 'Ordered'));
+  const planned = await new TestCluster().run('plan', planConfigChange, [
+    '-f',
+    draft,
+    '--from',
+    fileOf('edge-1'),
+  ]);
+  expect(planned).toMatchObject({ code: 0, stdout: expect.stringContaining('balance') });
 });
 
 test('each cluster gets its own key, and none is overwritten', async () => {
@@ -93,6 +152,10 @@ test.each([
   { servers: '' },
   { name: "../'" },
   { public: '203.0.113.1' },
+  { outside: '198.51.100.11' },
+  { inside: 'a,b,c' },
+  { outside: OUTSIDE, floating: '10.0.0.10' },
+  { inside: INSIDE, balancer: BALANCER },
   { 'trunk-sources': 'x"y' },
 ])('%j is refused, and nothing is written', async (options) => {
   expect([(await init(options)).code, readdirSync(dir)]).toEqual([2, []]);
@@ -104,7 +167,7 @@ test('two machines get a witness, and the refusal of two alone names that option
   await init({ machines, witness: '10.0.0.13', floating: '10.0.0.10' });
   expect([configOf('edge-witness').role, readdirSync(join(dir, 'edge-witness'))]).toEqual([
     'witness',
-    ['config.yaml', 'rehome.service'],
+    ['config.yaml', 'environment', 'rehome.service'],
   ]);
   expect(warningsAbout(configOf('edge-1'))).toEqual([]);
   expect(readFileSync(join(dir, 'edge-1/keepalived.conf'), 'utf8')).toMatch(
@@ -160,11 +223,7 @@ test('commands find all pods and the token in a config, with its variables and k
   await init();
   const { adminToken } = configOf('edge-1').http;
   const text = readFileSync(fileOf('edge-1'), 'utf8');
-  writeFileSync(
-    fileOf('edge-1'),
-    text.replace('pod: edge-1', 'pod: $(POD_NAME)').replace(/keys:.*\n.*/, 'keyFile: mesh.keys'),
-  );
-  writeFileSync(join(dir, 'edge-1/environment'), 'POD_NAME=edge-1\n');
+  writeFileSync(fileOf('edge-1'), text.replace(/keys:.*\n.*/, 'keyFile: mesh.keys'));
   writeFileSync(join(dir, 'edge-1/mesh.keys'), `first ${'k'.repeat(32)}\n`);
   expect(podsOfConfig(fileOf('edge-1'), null).map(({ token, url }) => [url.host, token])).toEqual(
     [12, 11, 13].map((host) => [`10.0.0.${host}:9090`, adminToken]),
@@ -174,7 +233,7 @@ test('commands find all pods and the token in a config, with its variables and k
 test('a pod in --url gets the token of a config only if it is in its roster, and has no other', async () => {
   await init();
   const text = readFileSync(fileOf('edge-1'), 'utf8');
-  writeFileSync(fileOf('edge-1'), text.replace('10.0.0.12:9090', '0.0.0.0:9090'));
+  writeFileSync(fileOf('edge-1'), text.replace('$(POD_IP):9090', '0.0.0.0:9090'));
   const { adminToken } = configOf('edge-1').http;
   const pods = ['10.0.0.12', '10.0.0.11:9090', '10.0.0.99', '10.0.0.11:80', '10.0.0.13?token=given'].map(
     (url) => podAt(url, null),
