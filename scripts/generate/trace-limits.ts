@@ -28,9 +28,9 @@ export const TRACE_LIMITS = [
     beyond: 'The request gets 429.',
   },
   {
-    what: 'ladders of one search in `rehome ui`',
-    constant: ['cli/ui/resources.ts', 'MAX_LADDERS'],
-    beyond: 'The newest are shown.',
+    what: 'opened calls whose messages `rehome ui` keeps',
+    constant: ['cli/ui/resources.ts', 'MAX_KEPT_CALLS'],
+    beyond: 'The ladder of an earlier one has only what the pods still know.',
   },
   {
     what: 'requests that `rehome ui` works on at a time',

@@ -155,7 +155,7 @@ describe('the bundle in the image', () => {
     const ended = once(child, 'exit');
     const [url] = await once(createInterface(child.stdout), 'line');
     const read = async (file: string): Promise<string> => (await fetch(url + file)).text();
-    const files = await Promise.all(['page.js', 'page.css', 'ladders.html'].map(read));
+    const files = await Promise.all(['page.js', 'page.css', 'ladder.css'].map(read));
     child.kill();
     expect(files).toEqual(
       ['Media relays', '.shards', '.ladder'].map((text) => expect.stringContaining(text)),

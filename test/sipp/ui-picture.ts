@@ -17,7 +17,7 @@ const fleet = await Fleet.start({
     config['targets'] = (config['targets'] as object[]).map((target) => ({ ...target, probe: {} }));
   },
 });
-const ui = await openUi(findChromium() ?? '', fleet.pods);
+const ui = await openUi(findChromium() ?? '', ['--url', fleet.pod(1).url]);
 try {
   const { page } = ui;
   await page.setViewportSize({ width: 1280, height: 1000 });

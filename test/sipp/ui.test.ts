@@ -1,10 +1,9 @@
 import { execFile } from 'node:child_process';
-import { readFileSync } from 'node:fs';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { REHOME } from '../../workbench/rehome-command.ts';
 import { Fleet, type HeldCall } from './fleet.ts';
-import { openUi, type UiPage } from './ui-page.ts';
+import { openUi, saved, type UiPage } from './ui-page.ts';
 import { findChromium } from './web-page.ts';
 
 const NAME = '<img src=x onerror=alert(1)><b>Eve</b>';
@@ -22,7 +21,7 @@ const chromium = findChromium();
     fleet = await Fleet.start();
     const from = `"${NAME}" <sip:+442079460123@example.com>`;
     calls = [...(await fleet.hold(1, fleet.pod(0), { from })), ...(await fleet.hold(2, fleet.pod(0)))];
-    ui = await openUi(chromium ?? '', fleet.pods);
+    ui = await openUi(chromium ?? '', ['--url', fleet.pod(0).url]);
   });
   afterAll(async () => {
     await ui.close();
@@ -40,12 +39,13 @@ const chromium = findChromium();
   test('leads from a number to a message by the keyboard alone, and shows a name with HTML as text', async () => {
     const { page } = ui;
     await page.getByRole('status').getByText('3 results').waitFor();
+    expect(await page.getByRole('region', { name: 'Changes' }).count()).toBe(0);
     await page.keyboard.press('/');
     await page.keyboard.type('+44 20 7946 0123\n');
     await page.getByRole('status').getByText('1 result ').waitFor();
     await page.locator('summary').first().waitFor();
     // The other fields, the button, the result, the links and the first arrow.
-    for (let stop = 0; stop < 11; stop++) await page.keyboard.press('Tab');
+    for (let stop = 0; stop < 10; stop++) await page.keyboard.press('Tab');
     await page.keyboard.press('Enter');
     expect(await page.locator('pre:visible').innerText()).toContain(`From: "${NAME}"`);
     expect(await page.getByRole('heading', { name: 'INVITE from' }).innerText()).toContain(NAME);
@@ -54,12 +54,8 @@ const chromium = findChromium();
 
   test('saves a file whose messages open without scripts', async () => {
     const { page } = ui;
-    const [download] = await Promise.all([
-      page.waitForEvent('download'),
-      page.getByText('Save as HTML').click(),
-    ]);
     const file = await page.context().browser().newPage({ javaScriptEnabled: false });
-    await file.setContent(readFileSync(await download.path(), 'utf8'));
+    await file.setContent(await saved(page, 'Save as HTML'));
     await file.locator('summary').first().click();
     expect(await file.locator('pre:visible').innerText()).toContain(`From: "${NAME}"`);
     expect(await file.locator('img').count()).toBe(0);
@@ -68,11 +64,7 @@ const chromium = findChromium();
 
   test('offers the pcap of a call, and a link that opens it within the width of a phone', async () => {
     const { page } = ui;
-    const [download] = await Promise.all([
-      page.waitForEvent('download'),
-      page.getByText('Save as pcap').click(),
-    ]);
-    expect(readFileSync(await download.path(), 'latin1')).toContain(`From: "${NAME}"`);
+    expect(await saved(page, 'Save as pcap')).toContain(`From: "${NAME}"`);
     const phone = await page
       .context()
       .browser()
@@ -90,7 +82,7 @@ const chromium = findChromium();
     expect(stdout).not.toContain('<img');
   });
 
-  test('shows a kill -9, the calls at the other pods, and the end of the open call', async () => {
+  test('shows a kill -9, the calls at the other pods, and the end of the open call with all its messages', async () => {
     const { page } = ui;
     await fleet.pod(0).kill();
     await pod('edge-0').getByText('no answer', { exact: true }).waitFor();
@@ -101,13 +93,15 @@ const chromium = findChromium();
     const outcome = page.locator('.outcome:not(.open)');
     expect(await outcome.innerText()).toMatch(/^The caller (hung up|has sent a BYE)/);
     expect(await outcome.getAttribute('class')).toBe('outcome ended');
-    expect(await page.locator('.gap').first().innerText()).toContain('edge-0');
+    expect(await page.locator('.ladder summary').first().innerText()).toMatch(/INVITE[^]*to edge-0/);
+    expect(await page.locator('.gap').count()).toBe(0);
     expect(ui.errors).toEqual([]);
   });
 
   test('lists new calls and ends by itself, and pages through them', async () => {
     const { page } = ui;
     await page.locator('.results').getByText('caller hung up').waitFor();
+    await page.mouse.move(0, 0);
     await page.getByLabel('Search', { exact: true }).fill('');
     await page.keyboard.press('Enter');
     await fleet.hold(25, fleet.pod(1));
@@ -124,5 +118,6 @@ const chromium = findChromium();
   test('says that it is out of date when the command has ended', async () => {
     expect(await ui.interrupt()).toBe(0);
     expect(await ui.page.getByRole('alert').innerText()).toContain('"rehome ui" does not answer');
+    expect(await ui.page.locator('.verdict').count()).toBe(0);
   });
 });

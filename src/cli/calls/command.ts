@@ -1,7 +1,7 @@
 import { printable } from '../../common/printable.ts';
 import { UsageError } from '../../runtime/usage-error.ts';
 import type { PodList } from '../../schema/reports/pod-report.ts';
-import { selectedCalls } from './call-selection.ts';
+import { queryIn, selectedCalls } from './call-selection.ts';
 import { endedCallsCsv, liveCallsCsv } from './calls-csv.ts';
 import type { CommandLine } from '../command-line.ts';
 import type { ConsoleContext } from '../console-context.ts';
@@ -9,7 +9,7 @@ import { endedCallsText, wideEndedCallsText } from './ended-calls-text.ts';
 import { callsText, wideCallsText } from './live-calls-text.ts';
 import { MAX_LISTED } from '../moves/movable-calls.ts';
 import { pageWith, showReports } from '../pods/show-reports.ts';
-import { sinceMs } from './since.ts';
+import { periodFilters } from './since.ts';
 
 const LIVE_OPTIONS = ['state', 'away', 'min-age'];
 
@@ -32,8 +32,7 @@ export function runCalls(line: CommandLine, context: ConsoleContext): Promise<nu
   if (isEnded && live !== undefined) throw new UsageError(`--${live} selects live calls, not ended ones`);
   const query = selectedCalls(line, 'account', 'state', 'status', 'target', 'limit');
   if (line.has('away')) query.set('away', 'true');
-  for (const option of ['since', 'until'])
-    if (line.has(option)) query.set(option, String(sinceMs(line.text(option), Date.now(), option)));
+  for (const [name, ms] of periodFilters(queryIn(line, ['since', 'until']), Date.now())) query.set(name, ms);
   return isEnded ? show(line, context, query, ENDED) : show(line, context, query, LIVE);
 }
 

@@ -21,6 +21,8 @@ export const LOCAL_CONFIG = '/etc/rehome/config.yaml';
 const KUBERNETES_OPTIONS = ['namespace', 'all-namespaces', 'context', 'kubeconfig'];
 /** How long the search for further pods waits for the other named ones, once one has answered. */
 const PATIENCE_MS = 300;
+/** How often a command that keeps running asks the pods for their members. */
+const MEMBERS_EVERY_MS = 3000;
 
 /** Which pods a command looks for, besides those that it is given. A witness has no calls, so most commands leave it out. */
 export type PodScope = 'proxies' | 'all';
@@ -101,47 +103,66 @@ function podsAt(list: string, token: string | null): DirectPod[] {
 
 /**
  * Returns a function that finds the named pods and the other members of their cluster. It remembers the members, so
- * they are still found after the named pods have died.
+ * they are still found after the named pods have died, and it follows their changes in the background.
  */
 export function withOtherMembers(
   named: readonly DirectPod[],
   scope: PodScope = 'proxies',
 ): () => Promise<DirectPod[]> {
   const known = new Map<DirectPod, PodDetails>();
-  const asked = new Set<DirectPod>();
+  const questions = new Map<DirectPod, Promise<void>>();
+  let latest: Statuses = known;
+  let followAtMs = performance.now() + MEMBERS_EVERY_MS;
   const learn = async (pod: DirectPod): Promise<void> => {
-    asked.add(pod);
-    const status = await askPod<PodDetails>(pod, '/debug/status').finally(() => asked.delete(pod));
-    if (Array.isArray(status.members)) known.set(pod, status);
+    known.set(pod, await statusWithMembers(pod).finally(() => questions.delete(pod)));
+  };
+  const follow = async (pods: readonly DirectPod[]): Promise<void> => {
+    followAtMs = Infinity;
+    const answers = new Map<DirectPod, PodDetails>();
+    await Promise.allSettled(pods.map(async (pod) => answers.set(pod, await statusWithMembers(pod))));
+    if (answers.size > 0) latest = answers;
+    followAtMs = performance.now() + MEMBERS_EVERY_MS;
   };
   return async () => {
-    const questions = named.filter((pod) => !known.has(pod) && !asked.has(pod)).map(learn);
-    const patience = Promise.any(questions).then(
+    for (const pod of named) if (!known.has(pod) && !questions.has(pod)) questions.set(pod, learn(pod));
+    const patience = Promise.any(questions.values()).then(
       () => sleep(PATIENCE_MS),
       () => undefined,
     );
-    if (known.size === 0) await Promise.race([Promise.allSettled(questions), patience]);
-    const peers = otherMembersIn(known).filter(isIn(scope));
+    if (known.size === 0) await Promise.race([Promise.allSettled(questions.values()), patience]);
+    const peers = otherMembersIn(latest, known).filter(isIn(scope));
     const unknown = named.filter((pod) => !known.has(pod));
     const further = peers.filter(({ url }) => !unknown.some((pod) => pod.url.host === url.host));
     // A named pod that has not answered may be one of the peers, at another address.
     const mayAllBeNamed = unknown.length >= peers.filter(isIn('proxies')).length;
-    return mayAllBeNamed && unknown.length > 0 ? [...named] : [...named, ...further];
+    const pods = mayAllBeNamed && unknown.length > 0 ? [...named] : [...named, ...further];
+    if (performance.now() >= followAtMs) void follow(pods);
+    return pods;
   };
 }
 
-function otherMembersIn(known: ReadonlyMap<DirectPod, PodDetails>): DirectPod[] {
-  const peers = new Map<string, DirectPod>();
-  for (const [via, { cluster, httpAddresses, members }] of known)
-    for (const { pod, role } of members)
+type Statuses = ReadonlyMap<DirectPod, PodDetails>;
+
+async function statusWithMembers(pod: DirectPod): Promise<PodDetails> {
+  const status = await askPod<PodDetails>(pod, '/debug/status');
+  if (!Array.isArray(status.members)) throw new Error('the answer is not the status of a pod');
+  return status;
+}
+
+/** The pods that have sent these statuses and the members that they list, without the named pods, sorted by name. */
+function otherMembersIn(statuses: Statuses, named: Statuses): DirectPod[] {
+  const peers = new Map([...statuses].map(([via, { cluster, pod }]) => [`${cluster} ${pod}`, via]));
+  for (const [via, { cluster, httpAddresses, members }] of statuses)
+    for (const { pod, role } of members) {
+      const key = `${cluster} ${pod}`;
       // The witness of an operator has no status.
-      if (role === 'proxy' || httpAddresses?.[pod] !== undefined)
-        peers.set(`${cluster} ${pod}`, {
-          ...memberAt(pod, httpAddresses?.[pod], via),
-          isWitness: role === 'witness',
-        });
-  for (const { cluster, pod } of known.values()) peers.delete(`${cluster} ${pod}`);
-  return [...peers.values()];
+      if (httpAddresses?.[pod] !== undefined || (role === 'proxy' && !peers.has(key)))
+        peers.set(key, { ...memberAt(pod, httpAddresses?.[pod], via), isWitness: role === 'witness' });
+    }
+  for (const { cluster, pod } of named.values()) peers.delete(`${cluster} ${pod}`);
+  return [...peers.values()].sort((one, other) =>
+    one.name.localeCompare(other.name, 'en', { numeric: true }),
+  );
 }
 
 /** The name of a pod that has not answered, if the others tell it; or else its address. */

@@ -3,12 +3,12 @@ import { readTraceSearch } from '../../proxy/admin/trace/trace-query.ts';
 import { UsageError } from '../../runtime/usage-error.ts';
 import type { Ladder } from '../../schema/reports/ladder.ts';
 import type { PodSource } from '../pods/ask-pods.ts';
-import { selectedCalls } from '../calls/call-selection.ts';
+import { queryIn, selectedCalls } from '../calls/call-selection.ts';
 import type { CommandLine } from '../command-line.ts';
 import type { ConsoleContext } from '../console-context.ts';
 import { podFinder } from '../pods/find-pods.ts';
 import { exitCodeOf, WATCH_EVERY_MS } from '../pods/show-reports.ts';
-import { sinceMs } from '../calls/since.ts';
+import { periodFilters } from '../calls/since.ts';
 import { findLadders, MAX_LADDERS, type FoundLadders } from './find-ladders.ts';
 import { FollowedLadders } from './follow-ladders.ts';
 import { ladderText, timeText } from './ladder-text.ts';
@@ -77,8 +77,7 @@ async function follow(
 function queryOf(line: CommandLine, nowMs: number): URLSearchParams {
   const query = selectedCalls(line, 'status', 'method', 'limit');
   if (line.has('follow')) query.set('since', String(nowMs));
-  for (const option of ['since', 'until'])
-    if (line.has(option)) query.set(option, String(sinceMs(line.text(option), nowMs, option)));
+  for (const [name, ms] of periodFilters(queryIn(line, ['since', 'until']), nowMs)) query.set(name, ms);
   const limit = Number(query.get('limit') ?? 1);
   if (!Number.isInteger(limit) || limit < 1 || limit > MAX_LADDERS)
     throw new UsageError(`--limit must be a number from 1 to ${String(MAX_LADDERS)}`);

@@ -59,7 +59,7 @@ export interface ClusterView {
 
 /** A line in the list of calls. */
 export interface CallRow {
-  /** The id is the same while the call is live and after its end. */
+  /** It is the same while the call is live and after its end. A row that is made from messages alone has its Call-ID here. */
   id: string;
   callId: string;
   startMs: number;
@@ -76,7 +76,7 @@ export interface CallRow {
 
 /** Body of GET calls. */
 export interface CallList {
-  /** The newest calls of each pod, in no order. */
+  /** The newest calls of each pod, in no order, and some of them twice. */
   rows: CallRow[];
   /** One line for each pod whose calls are missing. */
   failures: string[];

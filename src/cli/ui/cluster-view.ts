@@ -14,6 +14,8 @@ import type { ClusterView, PodView, ServerView, ShardView } from './answers.ts';
 export interface WatchedPod {
   /** Its name in Kubernetes, or its URL. */
   name: string;
+  /** Whether other pods have named it as a witness, whose HTTP port may be closed. */
+  isWitness?: boolean;
   /** Its last report. */
   last: PodDetails | undefined;
   /** Why that report is out of date; empty if it is not. */
@@ -27,7 +29,7 @@ export function clusterView(
   ofOperators: readonly ClusterProblem[],
 ): ClusterView {
   const silent = pods
-    .filter((pod) => pod.problem !== '')
+    .filter((pod) => pod.problem !== '' && pod.isWitness !== true)
     .map((pod) => [podView(pod).name, pod.problem] as const);
   const reports = pods.flatMap((pod) => (pod.problem === '' ? (pod.last ?? []) : []));
   const clusters = [...new Set(pods.flatMap(({ last }) => last?.cluster ?? []))];
@@ -50,7 +52,7 @@ export function clusterView(
     verdict: verdictOf(reports, [...problems, ...notes]),
     explained: explainedProblems([...problems, ...notes], reports),
     sites: ofEachCluster(siteSummaries, 'name'),
-    pods: pods.map(podView),
+    pods: pods.map(podView).sort((one, other) => one.name.localeCompare(other.name, 'en', { numeric: true })),
     shards: newestShards(reports).map(shardView),
     targets: ofEachCluster(targetViews, 'target'),
     peers: ofEachCluster(peerSummaries, 'peer'),
@@ -72,12 +74,12 @@ function targetViews(pods: readonly PodDetails[]): ServerView[] {
   });
 }
 
-function podView({ name, last, problem }: WatchedPod): PodView {
+function podView({ name, isWitness = false, last, problem }: WatchedPod): PodView {
   const silent: PodView = {
     name: last === undefined ? name : podNameOf(last.pod),
     state: 'silent',
-    reason: problem || 'waiting for the first answer',
-    isWitness: last?.role === 'witness',
+    reason: problem,
+    isWitness: isWitness || last?.role === 'witness',
     site: last?.site ?? '',
     answered: 0,
     ringing: 0,

@@ -1,4 +1,4 @@
-import { setTimeout as sleep } from 'node:timers/promises';
+import { sharedWork } from '../../runtime/shared-work.ts';
 import type { ClusterProblem } from '../../schema/reports/listed-problem.ts';
 import type { PodDetails } from '../../schema/reports/pod-report.ts';
 import { askPods, type PodSource } from '../pods/ask-pods.ts';
@@ -7,16 +7,21 @@ import type { ClusterView } from './answers.ts';
 import { clusterView } from './cluster-view.ts';
 import { Polled } from './polled.ts';
 
-/** How long a look waits for answers, in ms. Answers that come later are part of the next look. */
-const PATIENCE_MS = 400;
+/** The least time between two rounds of questions to the pods, however many pages are open. */
+const LOOK_PAUSE_MS = 250;
+/** For this long, a look tells searches which pods there are, and which of them are down. */
+const LOOK_VALID_MS = 3000;
 
 /** Follows the state of the pods. Neither a pod nor an API server that hangs holds up the news of the others. */
 export class ClusterWatch {
+  /** Asks for the pods and their reports, and resolves to what is known after a short wait. Rejects until the pods have been listed. */
+  readonly look = sharedWork(() => this.#look(), LOOK_PAUSE_MS);
   readonly #source: ClusterSource;
   readonly #problems: Polled<ClusterProblem[]>;
   readonly #nowMs: () => number;
   readonly #list: Polled<PodSource[]>;
-  #reports = new Map<string, Polled<PodDetails>>();
+  #pods: { source: PodSource; report: Polled<PodDetails> }[] = [];
+  #lookedMs = -Infinity;
 
   constructor(source: ClusterSource, nowMs: () => number) {
     this.#source = source;
@@ -25,32 +30,41 @@ export class ClusterWatch {
     this.#list = new Polled(nowMs);
   }
 
-  /** Asks for the pods and their reports, and resolves to what is known after a short wait. */
-  async look(): Promise<ClusterView> {
-    await briefly(
-      Promise.all([this.#list.refresh(this.#source.pods), this.#problems.refresh(this.#source.problems)]),
-    );
-    const pods = (this.#list.value ?? []).map((source) => ({
+  /** The pods that may have calls. A question to one that is known to be down fails at once. */
+  async proxies(): Promise<PodSource[]> {
+    if (this.#nowMs() - this.#lookedMs > LOOK_VALID_MS) await this.look();
+    return this.#pods
+      .filter(({ source }) => source.isWitness !== true)
+      .map(({ source, report }) => ({
+        ...source,
+        read: (path) => (report.problem === '' ? source.read(path) : Promise.reject(new Error('no answer'))),
+      }));
+  }
+
+  async #look(): Promise<ClusterView> {
+    await Promise.all([this.#list.refresh(this.#source.pods), this.#problems.refresh(this.#source.problems)]);
+    const problem = this.#list.problem && `The pods cannot be listed: ${this.#list.problem}`;
+    if (this.#list.value === undefined) throw new Error(problem);
+    const reports = new Map(this.#pods.map(({ source, report }) => [source.name, report]));
+    const pods = this.#list.value.map((source) => ({
       source,
-      report: this.#reports.get(source.name) ?? new Polled<PodDetails>(this.#nowMs),
+      report: reports.get(source.name) ?? new Polled<PodDetails>(this.#nowMs),
     }));
-    this.#reports = new Map(pods.map(({ source, report }) => [source.name, report]));
-    await briefly(Promise.all(pods.map(({ source, report }) => report.refresh(() => statusOf(source)))));
+    await Promise.all(pods.map(({ source, report }) => report.refresh(() => statusOf(source))));
+    this.#pods = pods;
+    this.#lookedMs = this.#nowMs();
     const known = pods.flatMap(({ report }) => report.value ?? []);
     return clusterView(
       pods.map(({ source, report }) => ({
         name: nameOfSource(source, known),
+        isWitness: source.isWitness === true,
         last: report.value,
         problem: report.problem,
       })),
-      this.#list.problem,
+      problem,
       this.#problems.value ?? [],
     );
   }
-}
-
-async function briefly(work: Promise<unknown>): Promise<void> {
-  await Promise.race([work, sleep(PATIENCE_MS, undefined, { ref: false })]);
 }
 
 async function statusOf(pod: PodSource): Promise<PodDetails> {

@@ -20,9 +20,9 @@ const ROLE_CHECK_MS = 3000;
 export async function runUi(line: CommandLine, context: ConsoleContext): Promise<number> {
   const { stdout, stderr, interrupted } = context;
   const port = portIn(line);
-  const source = await clusterSource(line, context);
-  if (!line.has('url'))
-    await Promise.race([checkRole(source.pods), sleep(ROLE_CHECK_MS, undefined, { ref: false })]);
+  const source = await clusterSource(line, context, 'all');
+  // This also learns the members, so that they are found even if the named pod dies before the page is opened.
+  await Promise.race([checkRole(source.pods), sleep(ROLE_CHECK_MS, undefined, { ref: false })]);
   const server = new UiServer(await uiResources(source));
   let url: string;
   try {

@@ -1,22 +1,16 @@
+import { BoundedMap } from '../../common/bounded-map.ts';
 import { readTraceSearch } from '../../proxy/admin/trace/trace-query.ts';
-import { sharedWork } from '../../runtime/shared-work.ts';
 import { UsageError } from '../../runtime/usage-error.ts';
 import type { ClusterSource } from '../pods/find-pods.ts';
-import { sinceMs } from '../calls/since.ts';
-import { findLadders, type FoundLadders } from '../trace/find-ladders.ts';
-import { pcapOf } from '../trace/pcap.ts';
+import { findLadders } from '../trace/find-ladders.ts';
 import { listCalls } from './call-list.ts';
 import { ClusterWatch } from './cluster-watch.ts';
 import { compiled } from './compiled.ts';
-import { laddersHtml } from './ladders-html.ts';
+import { KeptEvents } from './kept-events.ts';
 import type { Content, Resources } from './ui-server.ts';
 
-/** The least time between two rounds of questions to the pods, however many pages are open. */
-const LOOK_PAUSE_MS = 250;
-/** The most ladders that one search returns. */
-const MAX_LADDERS = 20;
-/** The filters that the page may pass to the pods. `secrets` is not among them, so it cannot have secrets unmasked. */
-const SEARCH_KEYS = ['party', 'callId', 'endpoint', 'status', 'since', 'until', 'method'];
+/** The number of opened calls whose messages outlive their pods. */
+const MAX_KEPT_CALLS = 20;
 
 const INDEX = `<!doctype html>
 <html lang="en">
@@ -24,6 +18,7 @@ const INDEX = `<!doctype html>
 <meta name="viewport" content="width=device-width, initial-scale=1">
 <title>Rehome</title>
 <link rel="icon" href="icon.svg">
+<link rel="stylesheet" href="ladder.css">
 <link rel="stylesheet" href="page.css">
 <script src="page.js" defer></script>
 <body><noscript>This page needs JavaScript. "rehome status" and "rehome trace" show the same.</noscript></body>
@@ -37,49 +32,44 @@ const ICON = `<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 16 16">
 
 /** The page, and the answers that it asks for. */
 export async function uiResources(source: ClusterSource): Promise<Resources> {
-  const findPods = source.pods;
-  const [script, style] = await Promise.all([compiled('main.ts'), compiled('page.css')]);
+  const [script, pageStyle, ladderStyle] = await Promise.all([
+    compiled('main.ts'),
+    compiled('page.css'),
+    compiled('ladder.css'),
+  ]);
   const watch = new ClusterWatch(source, () => performance.now());
-  const look = sharedWork(() => watch.look(), LOOK_PAUSE_MS);
-  const search = async (form: URLSearchParams): Promise<FoundLadders> => {
-    const query = ladderQuery(form);
-    return findLadders(await findPods(), query);
+  const keptCalls = new BoundedMap<string, KeptEvents>({ count: MAX_KEPT_CALLS });
+  const ladders = async (query: URLSearchParams): Promise<Content> => {
+    checkFilters(query, ['callId']);
+    const callId = query.get('callId') ?? '';
+    const kept = keptCalls.get(callId) ?? new KeptEvents();
+    keptCalls.set(callId, kept);
+    const search = new URLSearchParams({ callId, limit: '1' });
+    return json(await findLadders(await watch.proxies(), search, { complete: kept.complete.bind(kept) }));
   };
-  const ticket = async (form: URLSearchParams): Promise<Content> => {
-    const { ladders, failures } = await search(form);
-    return text('text/html', await laddersHtml(ladders, failures));
-  };
-  const calls = async (form: URLSearchParams): Promise<Content> => {
-    const knownMs = Number(form.get('known')) || 0;
-    form.delete('known');
-    return json(await listCalls(await findPods(), ladderQuery(form), knownMs));
+  const calls = async (query: URLSearchParams): Promise<Content> => {
+    const knownMs = Number(query.get('known')) || 0;
+    query.delete('known');
+    checkFilters(query, ['party', 'status', 'since', 'until', 'method']);
+    return json(await listCalls(await watch.proxies(), query, knownMs));
   };
   return new Map<string, (query: URLSearchParams) => Content | Promise<Content>>([
     ['', () => text('text/html', INDEX)],
     ['icon.svg', () => text('image/svg+xml', ICON)],
-    ['page.css', () => text('text/css', style)],
+    ['ladder.css', () => text('text/css', ladderStyle)],
+    ['page.css', () => text('text/css', pageStyle)],
     ['page.js', () => text('text/javascript', script)],
-    ['cluster', async () => json(await look())],
-    ['ladders', async (form) => json(await search(form))],
-    ['ladders.html', ticket],
-    [
-      'ladders.pcap',
-      async (form) => ({ type: 'application/vnd.tcpdump.pcap', body: pcapOf((await search(form)).ladders) }),
-    ],
+    ['cluster', async () => json(await watch.look())],
+    ['ladders', ladders],
     ['calls', calls],
   ]);
 }
 
-/** Converts the page's search form into a query for the pods. Throws UsageError. */
-function ladderQuery(form: URLSearchParams): URLSearchParams {
-  const query = new URLSearchParams({ limit: String(form.has('callId') ? 1 : MAX_LADDERS) });
-  for (const [key, value] of form) {
-    if (!SEARCH_KEYS.includes(key)) throw new UsageError(`no such filter: ${key}`);
-    query.set(key, key === 'since' || key === 'until' ? String(sinceMs(value, Date.now(), key)) : value);
-  }
-  const search = readTraceSearch(query, Date.now());
+/** Throws UsageError for a filter that is wrong or not allowed. `secrets` is never allowed, so the page cannot unmask them. */
+function checkFilters(query: URLSearchParams, allowed: readonly string[]): void {
+  const unknown = [...query.keys()].find((key) => !allowed.includes(key));
+  const search = unknown === undefined ? readTraceSearch(query, Date.now()) : `no such filter: ${unknown}`;
   if (typeof search === 'string') throw new UsageError(search);
-  return query;
 }
 
 function text(type: string, body: string): Content {

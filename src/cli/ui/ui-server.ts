@@ -39,7 +39,7 @@ const HEADERS = {
 /** What the server sends for a path. */
 export interface Content {
   type: string;
-  body: string | Uint8Array;
+  body: string;
 }
 
 /** What the server offers, by the path below its secret. A resource rejects a wrong query with UsageError. */

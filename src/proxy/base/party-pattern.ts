@@ -1,3 +1,4 @@
+import { isUtf8 } from 'node:buffer';
 import {
   containsNumber,
   isPublicNumber,
@@ -10,7 +11,7 @@ import { masked, parseUri, splitList, uriOf } from '../../sip/index.ts';
 import { ExactParty } from './exact-party.ts';
 
 /**
- * How much of a party a pattern has to name. With `part`, any of its text or the beginning of its number will do, and with `whole` any of
+ * How much of a party a pattern has to name. With `part`, any of its text in any case or the beginning of its number will do, and with `whole` any of
  * its text or all of its number. `exact` takes only all of its number or user, and all of its host if the pattern has one.
  */
 export type MatchExtent = 'part' | 'whole' | 'exact';
@@ -23,14 +24,15 @@ interface NumberAtHost {
 
 /** What a user types to find a caller, callee or phone: any text of its address, or its number in any spelling. */
 export class PartyPattern {
-  /** The pattern as typed, and as its UTF-8 bytes, because SIP messages are read as Latin-1. */
+  /** The folded pattern, or else the pattern as typed and as its UTF-8 bytes, because SIP messages are read as Latin-1. */
   readonly #texts: readonly string[];
   readonly #wanted: NumberAtHost | undefined;
   readonly #extent: MatchExtent;
   readonly #exact: ExactParty;
 
   constructor(text: string, extent: MatchExtent = 'part') {
-    this.#texts = [...new Set([text, Buffer.from(text).toString('latin1')])];
+    this.#texts =
+      extent === 'part' ? [folded(text)] : [...new Set([text, Buffer.from(text).toString('latin1')])];
     this.#exact = new ExactParty(text);
     this.#wanted = typedNumber(text);
     this.#extent = extent;
@@ -40,10 +42,15 @@ export class PartyPattern {
   matches(value: string): boolean {
     if (this.#extent === 'exact') return this.#exact.isIn(value);
     // Secrets must not match, or a user could guess a tag or a token by searching, character by character.
-    if (this.#texts.some((text) => value.includes(text) && withoutSecrets(value).includes(text))) return true;
+    if (this.#isIn(value) && this.#isIn(withoutSecrets(value))) return true;
     const wanted = this.#wanted;
     if (wanted === undefined) return this.#extent === 'whole' && this.#exact.isIn(value);
     return numbersIn(value).some((found) => this.#names(wanted, found));
+  }
+
+  #isIn(value: string): boolean {
+    const searched = this.#extent === 'part' ? folded(value) : value;
+    return this.#texts.some((text) => searched.includes(text));
   }
 
   #names(wanted: NumberAtHost, { host, number }: NumberAtHost): boolean {
@@ -59,6 +66,17 @@ export class PartyPattern {
 export function typedNumber(text: string): NumberAtHost | undefined {
   const joined = text.replaceAll(' ', '');
   return numberIn(joined) ?? (joined.includes('@') ? numberIn(`sip:${joined}`) : undefined);
+}
+
+/** A text in lower case, with its escapes (RFC 3261 §19.1.2) and its bytes of UTF-8 decoded. */
+function folded(text: string): string {
+  return text
+    .replace(/%([\da-f]{2})/gi, (_escape, hex: string) => String.fromCharCode(parseInt(hex, 16)))
+    .replace(/[\x80-\xff]+/g, (run) => {
+      const bytes = Buffer.from(run, 'latin1');
+      return isUtf8(bytes) ? bytes.toString() : run;
+    })
+    .toLowerCase();
 }
 
 function withoutSecrets(value: string): string {

@@ -44,9 +44,9 @@ export class TestCluster {
   /** Runs a command on a command line to its end; `api` is what it speaks to. */
   async run(name: CommandName, run: Run, argv: readonly string[], api: KubeApi = this.api): Promise<Ran> {
     const ran: Ran = { code: -1, stdout: '', stderr: '' };
-    const sink = (stream: 'stdout' | 'stderr'): { write(text: string): void } => ({
-      write: (text) => {
-        ran[stream] += text;
+    const sink = (stream: 'stdout' | 'stderr'): { write(data: string | Uint8Array): void } => ({
+      write: (data) => {
+        ran[stream] += typeof data === 'string' ? data : Buffer.from(data).toString();
       },
     });
     const context: ConsoleContext = {

@@ -16,19 +16,19 @@ const SITE_TONES: Readonly<Record<SiteView['state'], string>> = {
   'no majority': 'bad',
 };
 
-/** Sites, pods, targets, media relays, and what has changed while the page was open. */
+/** What has changed while the page was open, and the sites, targets, pods and media relays. */
 export function ClusterPanel({ history }: { history: History }): ComponentChild {
   const { view, changes } = history;
   return [
+    list(
+      'Changes',
+      changes.map(({ atMs, text }) => h('li', { class: 'change' }, h('time', null, timeOfDay(atMs)), text)),
+    ),
     list('Sites', view.sites.map(siteItem)),
     list('Targets', view.targets.map(serverItem)),
     h(PodsView, { history }),
     list('Last re-homes', view.peers.map(peerItem)),
     list('Media relays', view.relays.map(serverItem)),
-    list(
-      'Changes',
-      changes.map(({ atMs, text }) => h('li', { class: 'change' }, h('time', null, timeOfDay(atMs)), text)),
-    ),
   ];
 }
 

@@ -1,4 +1,4 @@
-import { siteStateText, type ClusterView, type PodView } from '../answers.ts';
+import { siteStateText, type ClusterView, type PodView, type ServerView } from '../answers.ts';
 import { counted } from './wording.ts';
 
 /** Number of looks that the curve of a pod shows. */
@@ -34,9 +34,19 @@ export function extended(history: History | undefined, view: ClusterView, atMs: 
           ...shardMoves(history.view, view),
           ...podChanges(history.view, view),
           ...siteChanges(history.view, view),
+          ...serverChanges(history.view, view),
         ];
   const changes = [...news.map((text) => ({ atMs, text })), ...(history?.changes ?? [])];
   return { view, curves: new Map(curves), changes: changes.slice(0, MAX_CHANGES) };
+}
+
+/** The servers of targets and the media relays that have failed or recovered. */
+function serverChanges(before: ClusterView, now: ClusterView): string[] {
+  const nameOf = ({ address, target }: ServerView): string => `${target} at ${address}`;
+  const wasWell = new Map([...before.targets, ...before.relays].map((each) => [nameOf(each), each.isWell]));
+  return [...now.targets, ...now.relays]
+    .filter((each) => wasWell.get(nameOf(each)) === !each.isWell)
+    .map((each) => `${nameOf(each)}: ${[each.health, ...(each.problems ?? [])].join(', ')}`);
 }
 
 function siteChanges(before: ClusterView, now: ClusterView): string[] {

@@ -3,6 +3,7 @@ import { renderToString } from 'preact-render-to-string';
 import { printable } from '../../../common/printable.ts';
 import type { Ladder } from '../../../schema/reports/ladder.ts';
 import { LadderView, LEGEND } from './ladder-view.ts';
+import { utcTime } from './wording.ts';
 
 const POLICY = "default-src 'none'; style-src 'unsafe-inline'; base-uri 'none'; form-action 'none'";
 
@@ -27,7 +28,7 @@ export function ladderDocument(
     h('h1', null, 'SIP trace'),
     h('p', { class: 'dim' }, ladders.length > 0 ? LEGEND : 'No call matches.'),
     failures.map((failure) => h('p', { class: 'notice' }, printable(failure))),
-    ladders.map((ladder) => h(LadderView, { ladder })),
+    ladders.map((ladder) => h(LadderView, { ladder, timeText: utcTime })),
   );
   return `<!doctype html>\n${renderToString(h('html', { lang: 'en' }, head, body))}\n`;
 }

@@ -8,19 +8,25 @@ import type {
   LadderMessage,
   LadderRow,
 } from '../../../schema/reports/ladder.ts';
-import { counted, secondsSince, utcTime } from './wording.ts';
+import { counted, secondsSince } from './wording.ts';
 
 /** How to read a ladder. */
 export const LEGEND = 'Click on an arrow to see its message. A pod has written the dashed ones itself.';
 
+interface Props {
+  ladder: Ladder;
+  /** Writes a date and time, with its zone. */
+  timeText: (ms: number) => string;
+}
+
 /** A ladder. It needs no script: each arrow is a `details` element, which opens to show its message. */
-export function LadderView({ ladder }: { ladder: Ladder }): ComponentChild {
+export function LadderView({ ladder, timeText }: Props): ComponentChild {
   const { method, from, to, callId, startMs, columns, rows, outcome } = ladder;
   return h(
     'article',
     { class: 'ladder', style: { '--columns': String(columns.length) } },
     h('h2', null, `${printable(method)} from `, isolated(from), ' to ', isolated(to)),
-    h('p', { class: 'dim' }, `${utcTime(startMs)} · Call-ID `, isolated(callId)),
+    h('p', { class: 'dim' }, `${timeText(startMs)} · Call-ID `, isolated(callId)),
     h(
       'div',
       { class: 'sheet' },
@@ -28,7 +34,7 @@ export function LadderView({ ladder }: { ladder: Ladder }): ComponentChild {
       h(
         'ol',
         null,
-        rows.map((row) => h('li', { key: keyOf(row), class: row.kind }, rowView(row, ladder))),
+        rows.map((row) => h('li', { key: keyOf(row), class: row.kind }, rowView(row, { ladder, timeText }))),
       ),
     ),
     h(
@@ -64,11 +70,16 @@ function party({ role, name, address, transport }: LadderColumn): ComponentChild
   );
 }
 
-function rowView(row: LadderRow, ladder: Ladder): ComponentChild {
-  const time = h('time', { title: utcTime(row.atMs) }, secondsSince(ladder.startMs, row.atMs));
+function rowView(row: LadderRow, { ladder, timeText }: Props): ComponentChild {
+  const time = h('time', { title: timeText(row.atMs) }, secondsSince(ladder.startMs, row.atMs));
   switch (row.kind) {
     case 'message':
-      return h('details', null, h('summary', { class: 'row' }, time, arrow(row, ladder)), messageText(row));
+      return h(
+        'details',
+        null,
+        h('summary', { class: 'row' }, time, arrow(row, ladder)),
+        messageText(row, timeText),
+      );
     case 'decision':
       return h('div', { class: 'row' }, time, decision(row, ladder));
     case 'gap':
@@ -119,14 +130,14 @@ function between(leftLine: number, rightLine: number): { gridColumn: string } {
   return { gridColumn: `${leftLine} / ${rightLine}` };
 }
 
-function messageText(message: LadderMessage): ComponentChild {
+function messageText(message: LadderMessage, timeText: Props['timeText']): ComponentChild {
   const { atMs, transport, source, destination, repeatsAtMs, text } = message;
   const way = [source, destination].map(({ address, port }) => formatHostPort(address, port)).join(' → ');
   const repeats = repeatsAtMs.map((ms) => `${secondsSince(atMs, ms)} s`).join(', ');
   return h(
     'div',
     { class: 'text' },
-    h('p', { class: 'dim' }, printable(`${utcTime(atMs)} · ${transport} · ${way}`)),
+    h('p', { class: 'dim' }, printable(`${timeText(atMs)} · ${transport} · ${way}`)),
     repeats !== '' &&
       h('p', { class: 'dim' }, `${counted(repeatsAtMs.length, 'retransmission')}: ${repeats}`),
     h('pre', null, text.trimEnd().split('\r\n').map(printable).join('\n')),

@@ -9,39 +9,54 @@ import { ProblemsPanel } from './problems-panel.ts';
 import { counted, reasonOf } from './wording.ts';
 
 const LOOK_PAUSE_MS = 1000;
-const ANSWER_WITHIN_MS = 5000;
+const ANSWER_WITHIN_MS = 8000;
 
 function Page(): ComponentChild {
   const [history, setHistory] = useState<History | undefined>(undefined);
-  const [problem, setProblem] = useState('');
+  /** Why the last look has failed; empty if it has not. */
+  const [failure, setFailure] = useState('');
   const look = async (): Promise<void> => {
     try {
       const view = await ask<ClusterView>('cluster', AbortSignal.timeout(ANSWER_WITHIN_MS));
       setHistory((old) => extended(old, view, Date.now()));
-      setProblem(view.problem && `The Kubernetes API does not list the pods: ${view.problem}`);
+      setFailure('');
     } catch (error) {
-      setProblem(reasonOf(error));
+      setFailure(reasonOf(error));
     }
   };
   useEffect(() => repeat(look, LOOK_PAUSE_MS), []);
+  const view = failure === '' ? history?.view : undefined;
+  const problem = view?.problem ?? failure;
   const isLive = problem === '';
   return [
-    h(
-      'header',
-      { class: 'top' },
-      h('h1', null, 'Rehome'),
-      h('p', null, history && summary(history.view)),
-      h('span', { class: `badge ${isLive ? 'good' : 'bad'}` }, isLive ? 'live' : 'out of date'),
-    ),
+    heading(view, problem),
     !isLive && h('p', { class: 'notice', role: 'alert' }, problem),
-    history && h(ProblemsPanel, history.view),
+    view && h('p', { class: `verdict ${view.verdict.tone}` }, view.verdict.text),
     h(
       'div',
       { class: 'panels' },
-      h('aside', { class: isLive ? '' : 'stale' }, history && h(ClusterPanel, { history })),
+      // Problems stand beside the calls, so that a new one does not move the list under the pointer.
+      h(
+        'aside',
+        { class: isLive ? '' : 'stale' },
+        view && h(ProblemsPanel, view),
+        history && h(ClusterPanel, { history }),
+      ),
       h('main', null, h(CallsPanel, null)),
     ),
   ];
+}
+
+function heading(view: ClusterView | undefined, problem: string): ComponentChild {
+  return h(
+    'header',
+    { class: 'top' },
+    h('h1', null, 'Rehome'),
+    h('p', null, view && summary(view)),
+    problem === ''
+      ? view && h('span', { class: 'badge good' }, 'live')
+      : h('span', { class: 'badge bad' }, 'out of date'),
+  );
 }
 
 function summary({ clusters, pods }: ClusterView): string {

@@ -4,11 +4,8 @@ import { timeOfDay } from './wording.ts';
 
 const TONES = { critical: 'bad', warning: 'warn', note: 'ended' } as const;
 
-/** Whether calls work, then what is wrong, worst first, and then the notes. */
-export function ProblemsPanel({
-  explained: all,
-  verdict,
-}: Pick<ClusterView, 'explained' | 'verdict'>): ComponentChild {
+/** What is wrong, worst first, and then the notes. */
+export function ProblemsPanel({ explained: all }: Pick<ClusterView, 'explained'>): ComponentChild {
   const items = all.map(({ action, cost, pods, results = [], severity, since, what }, index) => {
     const origin = [
       pods.length > 0 && `seen by ${pods.join(', ')}`,
@@ -26,9 +23,11 @@ export function ProblemsPanel({
       all[index + 1]?.action !== action && h('p', null, `${cost} ${action}`),
     );
   });
-  return [
-    h('p', { class: `verdict ${verdict.tone}` }, verdict.text),
-    items.length > 0 &&
-      h('section', { class: 'card problems', 'aria-label': 'Problems' }, h('ul', null, items)),
-  ];
+  if (items.length === 0) return null;
+  return h(
+    'section',
+    { 'aria-label': 'Problems' },
+    h('h2', null, 'Problems'),
+    h('ul', { class: 'card problems' }, items),
+  );
 }

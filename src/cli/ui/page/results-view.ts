@@ -1,31 +1,42 @@
 import { h, type ComponentChild } from 'preact';
+import { useEffect } from 'preact/hooks';
 import type { CallRow } from '../answers.ts';
 import { isolated } from './ladder-view.ts';
-import { timeOfDay, utcTime } from './wording.ts';
+import { dayAndTime, localTime } from './wording.ts';
 
 const TITLES = ['Began', 'From', 'To', 'Target', 'Duration', 'State or cause'];
 
 interface Props {
   rows: readonly CallRow[];
-  /** The Call-ID of the selected row. */
+  /** The id of the selected row. */
   chosen: string;
-  onChoose: (callId: string) => void;
+  onChoose: (row: CallRow, isByKeyboard: boolean) => void;
+}
+
+/** Whether the pointer is on the list, or one of its rows has the focus. */
+export function isListInUse(): boolean {
+  return document.querySelector('.results:is(:hover, :focus-within)') !== null;
 }
 
 /** The calls that a search has found. They are radio buttons, so the arrow keys lead from one to the next. */
 export function ResultsView({ rows, chosen, onChoose }: Props): ComponentChild {
-  const lines = rows.map(({ callId, duration, from, id, result, startMs, target, to, tone }) => {
-    const onChange = (): void => {
-      onChoose(callId);
+  // The list gets shorter when a ladder opens below it.
+  useEffect(() => {
+    document.querySelector('.results label:has(:checked)')?.scrollIntoView({ block: 'nearest' });
+  }, [chosen]);
+  const lines = rows.map((row) => {
+    const { duration, from, id, result, startMs, target, to, tone } = row;
+    const onChange = (event: Event): void => {
+      onChoose(row, (event.target as Element).matches(':focus-visible'));
     };
     return h(
       'label',
       { key: id },
-      h('input', { type: 'radio', name: 'call', class: 'unseen', checked: callId === chosen, onChange }),
-      h('time', { title: utcTime(startMs) }, timeOfDay(startMs)),
-      h('span', null, isolated(from)),
-      h('span', null, '→ ', isolated(to)),
-      h('span', { class: 'dim' }, target),
+      h('input', { type: 'radio', name: 'call', class: 'unseen', checked: id === chosen, onChange }),
+      h('time', { title: localTime(startMs) }, dayAndTime(startMs)),
+      h('span', { class: 'party' }, isolated(from)),
+      h('span', { class: 'party' }, '→\u00a0', isolated(to)),
+      h('span', { class: 'dim', title: target }, target),
       h('span', { class: 'dim' }, duration),
       h('span', { class: `badge ${tone}`, title: result }, isolated(result)),
     );

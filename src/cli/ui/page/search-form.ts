@@ -1,66 +1,57 @@
 import { h, type ComponentChild } from 'preact';
-import { useEffect, useRef } from 'preact/hooks';
+import { useEffect, useLayoutEffect, useRef } from 'preact/hooks';
+import { FIELDS, queryOf } from './place.ts';
 
-/** What the text of a search can be, by the name of its filter. */
-const KINDS = { party: 'Number or address', callId: 'Call-ID', endpoint: 'IP address' };
+/** The texts of the choices under "Show", by the method that they select. */
+const METHODS = {
+  '': 'All',
+  INVITE: 'Calls',
+  REGISTER: 'REGISTER',
+  SUBSCRIBE: 'SUBSCRIBE',
+  MESSAGE: 'MESSAGE',
+  OPTIONS: 'OPTIONS',
+};
 
-const METHODS = ['', 'REGISTER', 'SUBSCRIBE', 'MESSAGE'];
+interface Props {
+  /** The search in force, as a query. */
+  search: string;
+  onSearch: (search: string) => void;
+}
 
 /** The fields of a search. The key "/" leads to the first one. */
-export function SearchForm({ onSearch }: { onSearch: (query: URLSearchParams) => void }): ComponentChild {
-  const input = useRef<HTMLInputElement>(null);
+export function SearchForm({ search, onSearch }: Props): ComponentChild {
+  const form = useRef<HTMLFormElement>(null);
+  const field = (name: string): HTMLInputElement =>
+    form.current?.elements.namedItem(name) as HTMLInputElement;
+  useLayoutEffect(() => {
+    for (const name of FIELDS) field(name).value = new URLSearchParams(search).get(name) ?? '';
+  }, [search]);
   useEffect(() => {
-    const focus = (event: KeyboardEvent): void => {
-      if (event.key !== '/' || event.target instanceof HTMLInputElement) return;
+    addEventListener('keydown', (event) => {
+      if (event.key !== '/' || (event.target as HTMLInputElement).type === 'text') return;
       event.preventDefault();
-      input.current?.focus();
-      input.current?.select();
-    };
-    addEventListener('keydown', focus);
-    return () => {
-      removeEventListener('keydown', focus);
-    };
+      field('party').focus();
+      field('party').select();
+    });
   }, []);
   const onSubmit = (event: Event): void => {
     event.preventDefault();
-    onSearch(queryOf(new FormData(event.target as HTMLFormElement)));
+    onSearch(queryOf(FIELDS.map((name) => [name, field(name).value.trim()])));
   };
-  const kinds = Object.entries(KINDS).map(([value, text]) => h('option', { value }, text));
+  const methods = Object.entries(METHODS).map(([value, text]) => h('option', { value }, text));
   return h(
     'form',
-    { role: 'search', autocomplete: 'off', onSubmit },
+    { role: 'search', autocomplete: 'off', onSubmit, ref: form },
     h(
       'label',
       { class: 'wide' },
       'Search',
-      h('input', { name: 'text', placeholder: 'Press / to search', ref: input }),
+      h('input', { name: 'party', placeholder: 'Number, name, IP or Call-ID', title: 'Press / to search' }),
     ),
-    h('label', null, 'By', h('select', { name: 'kind' }, kinds)),
     h('label', null, 'Status', h('input', { name: 'status', placeholder: '403 or 4xx', size: 9 })),
     h('label', null, 'Since', h('input', { name: 'since', placeholder: '10m or 14:03', size: 11 })),
     h('label', null, 'Until', h('input', { name: 'until', placeholder: 'now', size: 8 })),
-    h(
-      'label',
-      null,
-      'Show',
-      h(
-        'select',
-        { name: 'method' },
-        METHODS.map((value) => h('option', { value }, value || 'Calls')),
-      ),
-    ),
+    h('label', null, 'Show', h('select', { name: 'method' }, methods)),
     h('button', null, 'Find'),
   );
-}
-
-function queryOf(form: FormData): URLSearchParams {
-  const field = (name: string): string => (form.get(name) as string).trim();
-  const filters = {
-    [field('kind')]: field('text'),
-    status: field('status'),
-    since: field('since'),
-    until: field('until'),
-    method: field('method'),
-  };
-  return new URLSearchParams(Object.entries(filters).filter(([, value]) => value !== ''));
 }

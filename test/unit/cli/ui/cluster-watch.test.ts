@@ -1,6 +1,7 @@
 import { beforeEach, expect, test } from '@jest/globals';
 import { ClusterWatch } from '../../../../src/cli/ui/cluster-watch.ts';
 import { extended } from '../../../../src/cli/ui/page/history.ts';
+import { pause } from '../../../../workbench/until.ts';
 import { IDLE_POD } from '../idle-pod.ts';
 
 let nowMs: number;
@@ -63,11 +64,17 @@ test('a pod that hangs is asked once, and the page shows who has taken its shard
   ]);
 });
 
+test('the first look waits for a slow pod, and does not call it silent', async () => {
+  const answer = pods['edge-1'];
+  pods['edge-1'] = () => pause(600).then(answer);
+  expect((await watch.look()).pods).toMatchObject([{ state: 'ready' }, { state: 'ready' }]);
+});
+
 test('the known pods are still asked while the API server lists none', async () => {
   await watch.look();
   listFailure = new Error('connection refused');
   expect(await watch.look()).toMatchObject({
-    problem: 'connection refused',
+    problem: 'The pods cannot be listed: connection refused',
     pods: [{ state: 'ready' }, { state: 'ready' }],
   });
   listFailure = undefined;

@@ -76,7 +76,7 @@ test.each(['POST', 'PUT', 'DELETE', 'OPTIONS'])('%s is refused', async (method) 
   expect((await get('cluster', { method })).status).toBe(405);
 });
 
-test.each(['ladders?secrets=true', 'ladders.html?secrets=true', 'ladders?status=busy', 'ladders?since=soon'])(
+test.each(['ladders?secrets=true', 'calls?secrets=true', 'calls?status=busy', 'calls?since=soon'])(
   '%s is refused and reaches no pod',
   async (path) => {
     expect((await get(path)).status).toBe(400);
@@ -84,19 +84,34 @@ test.each(['ladders?secrets=true', 'ladders.html?secrets=true', 'ladders?status=
   },
 );
 
-test('a search names the pods that do not answer', async () => {
-  const { body } = await get('ladders?party=100');
-  expect(JSON.parse(body)).toMatchObject({ ladders: [], failures: ['edge-0: no answer'] });
+test('a search names the pods that are down, and does not ask them', async () => {
+  const { body } = await get('calls?party=100');
+  expect(JSON.parse(body)).toMatchObject({ rows: [], failures: ['edge-0: no answer'] });
+  expect(asked).toEqual(['/debug/status']);
 });
 
 test('only eight requests wait for the cluster at a time', async () => {
   const waiting: ((error: Error) => void)[] = [];
-  findPods = () => new Promise((_resolve, reject) => waiting.push(reject));
+  const slow = () => new Promise<never>((_resolve, reject) => waiting.push(reject));
+  await server.close();
+  server = new UiServer(new Map([['ladders', slow]]));
+  url = new URL(await server.listen(0));
   const searches = Array.from({ length: 8 }, () => get('ladders'));
   await until(() => waiting.length === 8, 30_000, 'eight searches');
   expect((await get('ladders')).status).toBe(429);
-  for (const reject of waiting) reject(new Error('the cluster is away'));
+  for (const reject of waiting.splice(0)) reject(new Error('the cluster is away'));
   for (const search of searches)
     expect(await search).toMatchObject({ status: 502, body: 'the cluster is away\n' });
-  expect((await get('')).status).toBe(200);
+  const next = get('ladders');
+  await until(() => waiting.length === 1, 30_000, 'a further search');
+  waiting[0](new Error('the cluster is away'));
+  expect((await next).status).toBe(502);
+});
+
+test('the page gets no verdict until the pods have been listed', async () => {
+  findPods = () => Promise.reject(new Error('connection refused'));
+  expect(await get('cluster')).toMatchObject({
+    status: 502,
+    body: 'The pods cannot be listed: connection refused\n',
+  });
 });

@@ -135,3 +135,16 @@ test.each([
   expect(value).toContain(typed);
   expect(new PartyPattern(typed).matches(value)).toBe(false);
 });
+
+test.each([
+  ['kunde', '"Kunde" <sip:1@example.com>'],
+  ['jürgen', '<sip:j%C3%BCrgen@example.com>'],
+  ['j%c3%bcrgen', '<sip:j%C3%BCrgen@example.com>'],
+  ['MÜLLER', '"M\xc3\xbcller" <sip:1@example.com>'],
+  ['müller', '"M\xdcLLER" <sip:1@example.com>'],
+])('a search for %s finds %s, but an action does not take it', (text, value) => {
+  expect(['part', 'whole'].map((extent) => new PartyPattern(text, extent).matches(value))).toEqual([
+    true,
+    false,
+  ]);
+});
