@@ -4,7 +4,7 @@ import { CONFIG_MAPS, SIP_CLUSTERS } from '../../kube/kinds.ts';
 import { annotationPatch } from '../../kube/patches.ts';
 import { configMapName } from '../../reconcile/config/config-map.ts';
 import { hasController } from '../../reconcile/owner.ts';
-import type { StepOf } from '../../reconcile/step.ts';
+import type { Plan, StepOf } from '../../reconcile/step.ts';
 import { ANNOTATIONS } from '../../schema/resources/annotations.ts';
 import type { Json, KubeObject, ObjectMeta } from '../../schema/resources/object-type.ts';
 import { voteRecordName } from '../vote/vote-objects.ts';
@@ -73,12 +73,17 @@ function fieldTakeover(live: Managed): JsonPatchOperation[] {
 }
 
 /**
- * Whether the API server confirms that a cluster exists and is not being deleted. The cache of SipClusters may lag behind those of the
- * objects that a deletion orphans, and Kubernetes would delete an object that a deleted cluster has adopted.
+ * Whether a plan adopts objects for a cluster that is gone or is being deleted, so that Kubernetes would delete them. This asks the API
+ * server, because the cache of SipClusters may lag behind those of the objects that a deletion orphans.
  */
-export async function mayAdopt(api: KubeApi, { namespace = '', name, uid }: ObjectMeta): Promise<boolean> {
+export async function adoptsForDeleted(
+  { steps }: Plan,
+  api: KubeApi,
+  { namespace = '', name, uid }: ObjectMeta,
+): Promise<boolean> {
+  if (!steps.some(({ type }) => type === 'adoptObject')) return false;
   const live = await api.get(SIP_CLUSTERS, { namespace, name }).catch(ignoring('NotFound'));
-  return live !== undefined && live.metadata.uid === uid && live.metadata.deletionTimestamp === undefined;
+  return live === undefined || live.metadata.uid !== uid || live.metadata.deletionTimestamp !== undefined;
 }
 
 /** Whether a deleted cluster has left its objects for a successor. Kubernetes orphans them before it removes the cluster. */

@@ -264,6 +264,7 @@ export class SimPod {
     if (this.process.running) {
       this.#resetAfterRestart();
       this.#handOverAll();
+      this.#countVoters();
       this.#updateReadiness();
       if (this.#hasExpired()) {
         this.vanish();
@@ -299,10 +300,13 @@ export class SimPod {
     return voter && majorityAlive && this.#cordon === '' && this.image !== BAD_IMAGES[1] && !this.isSick;
   }
 
-  #updateReadiness(): void {
+  #countVoters(): void {
     const { members, roster, voter } = this.#mesh();
     const voting = members.filter((member) => member.alive && member.voter).length + Number(voter);
     if (voting > roster.majority || roster.members <= 1) this.#hadFailoverMs = this.#world.nowMs;
+  }
+
+  #updateReadiness(): void {
     const passes = this.#passesProbe();
     if (passes) this.#probePassedMs = this.#world.nowMs;
     const ready = passes || this.#world.nowMs < this.#probePassedMs + this.#cluster.probeFailsForMs;

@@ -58,11 +58,7 @@ export function runSlowRollout(seed: number): void {
   cluster.startMs = [60_000, SLOWEST_START_MS];
   change(isBad ? BAD_IMAGES[0] : 'rehome:2');
   runUntil(() => false, world.random() * SLOWEST_START_MS);
-  const old = pods.find(({ canCarryCall, image }) => canCarryCall && image === 'rehome:1');
-  if (incident.endsWith('unready pod')) old.isSick = true;
-  if (incident === 'eviction') old.delete();
-  // The death of one of two pods would leave the last one without a second replica.
-  if (incident === 'death' && pods.filter(({ canCarryCall }) => canCarryCall).length > 2) old.vanish();
+  cause(incident, cluster);
   if (isBad) {
     runUntil(() => false, HALTED_MS);
     change('rehome:3');
@@ -71,4 +67,12 @@ export function runSlowRollout(seed: number): void {
   for (const shard of world.shards)
     if (world.ledger.missing(shard, world.node(world.actor(shard)), () => true).length > 0)
       fail('a record is lost');
+}
+
+function cause(incident: string, { pods }: SimCluster): void {
+  const old = pods.find(({ canCarryCall, image }) => canCarryCall && image === 'rehome:1');
+  if (incident.endsWith('unready pod')) old.isSick = true;
+  if (incident === 'eviction') old.delete();
+  // The death of one of two pods would leave the last one without a second replica.
+  if (incident === 'death' && pods.filter(({ canCarryCall }) => canCarryCall).length > 2) old.vanish();
 }
