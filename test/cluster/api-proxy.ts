@@ -37,8 +37,8 @@ export class ApiProxy {
   readonly #server: Server;
   readonly #watches: Set<ServerResponse> = new Set();
   readonly #open: Set<ServerResponse> = new Set();
-  /** Body of the last response to each list, by path and query. */
-  readonly #lists: Map<string, Buffer> = new Map();
+  /** The last response to each list, by path and query. */
+  readonly #lists: Map<string, Pick<IncomingMessage, 'headers'> & { body: Buffer }> = new Map();
 
   constructor(upstream: ApiAddress) {
     this.#upstream = upstream;
@@ -116,7 +116,7 @@ export class ApiProxy {
     } else if (old === undefined) refuse(response, { code: 503 });
     else {
       this.#count('stale');
-      response.writeHead(200, JSON_TYPE).end(old);
+      response.writeHead(200, old.headers).end(old.body);
     }
   }
 
@@ -137,7 +137,7 @@ export class ApiProxy {
       if (isWatch) {
         this.#watches.add(response);
         response.once('close', () => this.#watches.delete(response));
-      } else if (method === 'GET' && path.includes('?limit=')) this.#remember(path, answer);
+      } else if (method === 'GET' && /[?&]limit=/.test(path)) this.#remember(path, answer);
       response.writeHead(answer.statusCode ?? 502, answer.headers);
       response.flushHeaders();
       answer.pipe(response);
@@ -152,7 +152,8 @@ export class ApiProxy {
     const chunks: Buffer[] = [];
     answer.on('data', (chunk: Buffer) => chunks.push(chunk));
     answer.once('end', () => {
-      if (answer.statusCode === 200) this.#lists.set(path, Buffer.concat(chunks));
+      if (answer.statusCode === 200)
+        this.#lists.set(path, { headers: answer.headers, body: Buffer.concat(chunks) });
     });
   }
 }
