@@ -5,6 +5,8 @@ import { FEW, WINDOW_MS, type Example } from './step-count.ts';
 const SLOT_MS = 5_000;
 /** An answered call that ends sooner than this is short, in ms. */
 export const SHORT_CALL_MS = 3_000;
+/** A call that has rung for so long counts as missed, although its caller still waits, in ms. */
+const OVERDUE_MS = 30_000;
 /** What is usual at a peer is learnt from so many of its last passes. */
 const USUAL_PASSES = 20;
 
@@ -12,6 +14,9 @@ const NOTHING = {
   /** The INVITEs that were sent, and those that were refused or got no response. */
   sent: 0,
   failed: 0,
+  /** The INVITEs of known callers that were sent, and all INVITEs that have ended without an answer. */
+  offered: 0,
+  closed: 0,
   /** The INVITEs whose outcome is known. */
   attempts: 0,
   /** The calls that have ended here with a fault of their setup, instead of going on. */
@@ -122,15 +127,17 @@ export class CallTally {
     const isInRun = ({ startMs }: Slot): boolean => nowMs - startMs <= Math.min(quietMs, othersQuietMs);
     const run = this.#sumWhile(isInRun);
     const first = this.#slots.find((slot) => isInRun(slot) && failures(slot) > 0);
+    const young = this.#sumWhile((slot) => isInRun(slot) && nowMs - slot.startMs < OVERDUE_MS + SLOT_MS);
+    const overdue = step === 'answer' ? Math.max(0, run.offered - young.offered - run.closed) : 0;
     return {
       ...this.key,
       step,
       passes: Math.round(usual.passes),
       calls: Math.round(usual.calls),
       quietMs: Math.round(quietMs),
-      run: failures(run),
+      run: failures(run) + overdue,
       busy: step === 'answer' ? run.busy : 0,
-      runMs: Math.round(nowMs - (first?.startMs ?? nowMs)),
+      runMs: Math.max(Math.round(nowMs - (first?.startMs ?? nowMs)), overdue > 0 ? OVERDUE_MS : 0),
     };
   }
 

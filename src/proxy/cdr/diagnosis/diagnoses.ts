@@ -52,7 +52,7 @@ export class Diagnoses {
    * That failure is counted now instead of at the end, since the call may last for hours.
    */
   trying(record: DialogRecord, invite: InviteSigns | undefined): void {
-    this.traffic.sent(record.target);
+    this.traffic.sent(record.target, this.#callers.has(senderOf(firstCallerOf(record))));
     const attempt = record.attempts?.at(-1);
     if (!attempt || !invite) return;
     const diagnosis = diagnoseAttempt(attempt, invite, record.ringMs > 0);

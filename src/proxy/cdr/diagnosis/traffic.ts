@@ -92,8 +92,10 @@ export class Traffic {
   }
 
   /** A call goes to an address of this target. */
-  sent(target: string): void {
-    this.#ofTarget(target).at(this.#runtime.wallMs()).sent++;
+  sent(target: string, isOfKnownCaller: boolean): void {
+    const figures = this.#ofTarget(target).at(this.#runtime.wallMs());
+    figures.sent++;
+    if (isOfKnownCaller) figures.offered++;
   }
 
   /** A call goes on to the next target of its route, because this one has failed it or is down. */
@@ -109,6 +111,7 @@ export class Traffic {
     if (isAttempt && callee.target !== '') this.#runtime.metrics.countUnanswered(callee.target);
     for (const tally of this.#ofCallee(callee)) {
       const figures = tally.at(this.#runtime.wallMs());
+      figures.closed++;
       if (hasFailed) figures.failed++;
       if (!isAttempt) continue;
       figures.attempts++;

@@ -40,19 +40,20 @@ async function afterGoodCalls(settings?: object, layout?: object): Promise<Watch
 
 test.each<[string, CallWishes]>([
   ['rings until the callers give up', RINGS_IN_VAIN],
+  ['rings, while the callers hold on', { ringMs: 170_000, cancelAfterMs: 175_000 }],
   ['rings, and then gives up itself', { status: 480, ringMs: 15_000 }],
   ['plays an announcement, and then refuses', { status: 603, provisional: [100, 183], ringMs: 5_000 }],
   ['is busy', { status: 486, provisional: [100] }],
 ])('a target that has answered, and now always %s, is critical until it answers again', async (_, wishes) => {
   const world = await afterGoodCalls();
-  await during(world, 85, 1_000, (pod) => world.calls.call(pod, wishes));
+  await during(world, 100, 1_000, (pod) => world.calls.call(pod, wishes));
   expect(world.problems).toMatchObject([
     {
       kind: 'TargetFailing',
       subject: 'pbx',
       severity: 'critical',
       what: expect.stringMatching(/^target pbx has answered none of its last \d+ calls.* 100 %$/),
-      action: expect.stringContaining('rehome trace --call-id'),
+      action: expect.stringContaining('rehome trace'),
     },
   ]);
   world.calls.call('B');
@@ -124,6 +125,13 @@ test('the busy signals at the start of a campaign are no problem', async () => {
   await world.run(120_000);
   for (const pod of 'ABC'.repeat(20)) world.calls.call(pod, { status: 486 });
   expect(await during(world, 40, 1_000, (pod) => world.calls.call(pod, { ringMs: 15_000 }))).toEqual([]);
+});
+
+test('a queue that lets each caller wait for 50 s is no problem', async () => {
+  const world = await afterGoodCalls();
+  expect(
+    await during(world, 100, 500, (pod) => world.calls.call(pod, { ringMs: 50_000, cancelAfterMs: 60_000 })),
+  ).toEqual([]);
 });
 
 test('a queue after hours, which lets its few calls ring, is no problem', async () => {
