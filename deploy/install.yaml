@@ -2037,6 +2037,14 @@ spec:
                               pattern: ^[^\r\n]+$
                               maxLength: 1024
                               type: string
+                          offers:
+                            description: "Which offers the servers get. FirstOnly: a server needs only one INVITE with an offer, its answer, ACK, CANCEL and BYE. The pods answer holds, UPDATE, PRACK and session timers in its place, make an offer for a caller that sends none, and turn DTMF by INFO into RTP. The routes of the target need rtpengine. Default: All. Values: All, FirstOnly."
+                            nullable: true
+                            type: string
+                            maxLength: 32
+                            x-kubernetes-validations:
+                              - rule: self.upperAscii() in ['ALL', 'FIRSTONLY']
+                                message: must be one of All, FirstOnly
                       mediaRelays:
                         description: "Makes the target a group of media relays: its addresses are their UDP ports for commands, `--listen-ng` of rtpengine or `-s` of RTPProxy. Routes name it in `media`, not in `to`."
                         nullable: true

@@ -5,6 +5,7 @@ import {
   type SessionExpires,
   type SipMessage,
 } from '../sip/index.ts';
+import { hasAgent } from './first-only/agent-legs.ts';
 import { changesOf } from './record/either-leg.ts';
 import {
   otherLeg,
@@ -36,8 +37,9 @@ export function noteSessionTimer(
   record.legs[otherLeg(from)].session = sessionTimer(success, 'pod', nowMs);
 }
 
-/** Whether each leg has a timer of its own, because its endpoints are not the two that have agreed on one. */
+/** Whether each leg has a timer of its own, because its endpoints have not agreed on one with each other. */
 export function hasSeparateTimers(record: DialogRecord): boolean {
+  if (hasAgent(record)) return true;
   return (
     (record.replacement ?? record.callerReplacement) !== undefined &&
     (changesOf(record, 0) + changesOf(record, 1) > 0 || record.transfer?.hasLeft === true)
@@ -55,13 +57,18 @@ export function noteRelayedRefresh(
     noteSessionTimer(record, from, response, nowMs);
     return;
   }
-  const sender = record.legs[from];
-  sender.session = timerOf(grantedTimer(sender, request), 'endpoint', nowMs);
+  noteGrantedTimer(record.legs[from], request, nowMs);
   noteOwnRefresh(record.legs[otherLeg(from)], response, nowMs);
 }
 
+/** Stores the timer that the pod has granted in its 2xx to a request of a leg's endpoint. */
+export function noteGrantedTimer(leg: EditableLeg, request: SipMessage, nowMs: number): void {
+  leg.session = timerOf(grantedTimer(leg, request), 'endpoint', nowMs);
+}
+
 /** The timer in the pod's 2xx to a request of a leg's endpoint: the one that it asks for, or else the one that it has (RFC 4028 §9). */
-export function grantedTimer({ session }: Leg, request: SipMessage): SessionExpires | undefined {
+export function grantedTimer({ firstOnly, session }: Leg, request: SipMessage): SessionExpires | undefined {
+  if (firstOnly) return undefined;
   const asked = parseSessionExpires(request.get(H.SessionExpires) ?? '');
   const intervalSeconds = asked?.intervalSeconds ?? session?.intervalSeconds;
   if (intervalSeconds === undefined) return undefined;
@@ -75,6 +82,7 @@ export function grantedTimer({ session }: Leg, request: SipMessage): SessionExpi
  * pod refreshes it from now on: the endpoint has not said that it will.
  */
 export function noteOwnRefresh(leg: EditableLeg, success: SipMessage, nowMs: number): void {
+  if (leg.firstOnly) return;
   if (success.get(H.SessionExpires) !== undefined) leg.session = sessionTimer(success, 'pod', nowMs);
   else if (leg.session !== undefined)
     leg.session = { ...leg.session, refresher: 'pod', refreshedAtMs: nowMs };

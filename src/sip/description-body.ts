@@ -35,7 +35,12 @@ export function withDescription(message: SipMessage, sdp: string): SipMessage {
   const parts = partsAround(message, MAX_NESTING);
   let body = parts[0]?.body.endsWith('\n') === false ? sdp.trimEnd() : sdp;
   for (const part of parts) body = part.replacedBy(body);
-  const edit = new MessageEdit(message).body(typeOf(message), body);
+  return withBody(message, body, typeOf(message));
+}
+
+/** The message with another body, which is a session description by default. */
+export function withBody(message: SipMessage, body: string, type: string = SDP): SipMessage {
+  const edit = new MessageEdit(message).body(type, body);
   for (const name of CHECKSUM_HEADERS) edit.removeNamed(name);
   const changed = parseMessage(edit.toString());
   return changed instanceof SipMessage ? changed : message;

@@ -3,7 +3,7 @@ export { agreedCodec, audioStreamOf } from './audio-stream.ts';
 export { buildRequest, buildResponse, type Body, type RequestParts, type ResponseParts } from './build.ts';
 export { callIdIn } from './call-id.ts';
 export { cseqMethodIn, parseCSeq, type CSeq } from './cseq.ts';
-export { sdpOf, withDescription } from './description-body.ts';
+export { sdpOf, withBody, withDescription } from './description-body.ts';
 export {
   answerDigest,
   digestIdentity,
@@ -43,7 +43,13 @@ export { headerParam, withoutParam, withParam } from './parameters.ts';
 export { parseDeltaSeconds } from './number.ts';
 export { isOutsideDialog } from './outside-dialog.ts';
 export { ParseFailure, type ParseFailureCode } from './parse-failure.ts';
-export { audioFormatsOf, dynamicTypesOf, withAudioFormats, withoutTypes } from './payload-types.ts';
+export {
+  audioFormatsOf,
+  dynamicTypesOf,
+  formatsOf,
+  withAudioFormats,
+  withoutTypes,
+} from './payload-types.ts';
 export { buildAck } from './transaction/ack.ts';
 export { formatRAck, parseRAck, type RAck } from './rack.ts';
 export { reasonPhrase } from './reason-phrase.ts';

@@ -229,7 +229,12 @@ export function fullSpec(cluster = 'c'): Record<string, unknown> {
         transfers: 'Handle',
         dtmf: 'RFC4733',
         rehoming: { method: 'Update' },
-        endpoints: { media: 'SRTP', mediaInterface: 'public', mediaFlags: ['codec-strip-G729'] },
+        endpoints: {
+          media: 'SRTP',
+          mediaInterface: 'public',
+          mediaFlags: ['codec-strip-G729'],
+          offers: 'All',
+        },
         replacement: { calls: 'All', keepHeaders: ['X-Tenant'], giveUpAfter: '20s', maxPerCall: 2 },
         credentials: { secretName: 'trunk', realm: 'carrier.example' },
         register: {

@@ -14,6 +14,7 @@ import {
   type HeaderId,
   type SipMessage,
 } from '../../sip/index.ts';
+import { adaptMessage } from '../first-only/messages.ts';
 import { anonymousMessage } from '../privacy/anonymous-message.ts';
 import { rewritesTo } from '../record/either-leg.ts';
 import { initialCSeq, takeCSeq } from './epoch-cseq.ts';
@@ -149,7 +150,12 @@ function forward(record: EditableRecord, numbered: Numbered, hop: Hop): Forwarde
   if (request.method === 'PRACK') mapRAck(record, numbered, edit);
   if (record.refers.length > 0) noteReport(record, numbered, edit);
   if (credentials) addCredentials(edit, credentials);
-  return { text: anonymousMessage(edit.toString(), withheld), cseqOut, branch, credentials };
+  return {
+    text: anonymousMessage(adaptMessage(record, to, edit.toString()), withheld),
+    cseqOut,
+    branch,
+    credentials,
+  };
 }
 
 /** Sets the pod's credentials in a request. They replace the sender's, which the receiver would not accept. */

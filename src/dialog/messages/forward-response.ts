@@ -1,4 +1,5 @@
 import { H, MessageEdit, withTag, type SipMessage } from '../../sip/index.ts';
+import { adaptMessage } from '../first-only/messages.ts';
 import { anonymousMessage } from '../privacy/anonymous-message.ts';
 import { rewritesTo } from '../record/either-leg.ts';
 import { CREATES_DIALOG } from './forward-request.ts';
@@ -47,7 +48,8 @@ export function forwardResponse(
   if (needsOwnContact(response)) edit.set(H.Contact, contactOf(record, to, hop, response));
   hideIdentities(edit, response, hop);
   showTimerInResponse(edit, record, record.legs[to], exchange);
-  return anonymousMessage(edit.toString(), noteWithheld(record, to, hop, exchange.response));
+  const text = adaptMessage(record, to, edit.toString());
+  return anonymousMessage(text, noteWithheld(record, to, hop, exchange.response));
 }
 
 function visibleTag(record: DialogRecord, to: LegIndex, response: SipMessage): string {

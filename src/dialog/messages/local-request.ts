@@ -1,4 +1,5 @@
 import { buildRequest, H, withTag, type Body, type HeaderLine } from '../../sip/index.ts';
+import { adaptMessage } from '../first-only/messages.ts';
 import { anonymousMessage } from '../privacy/anonymous-message.ts';
 import { rewritesTo } from '../record/either-leg.ts';
 import { contactOf, viaOf, type Hop } from '../addresses/hop.ts';
@@ -50,7 +51,7 @@ export function buildLegRequest(record: EditableRecord, index: LegIndex, request
   if (SENT_WITH_CONTACT.has(method)) addTargetHeaders(headers, record, index, hop);
   if (request.extraHeaders !== undefined) headers.push(...request.extraHeaders);
   const body = request.body ?? { type: 'application/sdp', text: sdp ?? '' };
-  const text = buildRequest({ method, uri: requestUri, headers, body });
+  const text = adaptMessage(record, index, buildRequest({ method, uri: requestUri, headers, body }));
   return anonymousMessage(rewriteOwnRequest(text, rewritesTo(record, index)), withheld);
 }
 

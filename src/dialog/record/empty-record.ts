@@ -101,6 +101,7 @@ export function emptyLeg(): EditableLeg {
     sdpOriginal: '',
     isOfferDue: false,
     versionDuringHold: '',
+    firstOnly: undefined,
     target: '',
     server: undefined,
     serverName: '',

@@ -3,6 +3,7 @@
 
 import type { ClockReading } from '../../common/clock-reading.ts';
 import type { Transport } from '../../common/transport.ts';
+import type { KeyPress } from '../../sip/index.ts';
 import type { CallTerms, FailedAttempt } from './billing-record.ts';
 import type { Rewrite } from '../rewriting/rewrite.ts';
 import type { DialledLeg, KeptHeader, MediaName, Transfer } from './transfer-record.ts';
@@ -55,6 +56,12 @@ export interface AcceptedInvite {
 export interface Formats {
   readonly received: string;
   readonly original: string;
+}
+
+/** What the pod keeps for an endpoint whose target has `endpoints.offers: FirstOnly`. */
+export interface FirstOnly {
+  /** The keys that the other endpoint has sent by INFO, and that the media relay has yet to play. */
+  readonly keys: readonly KeyPress[];
 }
 
 /** One side of a call from the pod's point of view: `local*` is what the pod uses towards that endpoint. */
@@ -125,6 +132,8 @@ export interface Leg extends RecordPart {
   readonly isOfferDue: boolean;
   /** Version of the last offer that the endpoint has got and perhaps refused while it held the call; '' for none. */
   readonly versionDuringHold: string;
+  /** Set if the endpoint takes only its first offer. */
+  readonly firstOnly: FirstOnly | undefined;
 
   /** Allow, Supported and User-Agent of the endpoint, '' when unknown. */
   readonly allow: string;
@@ -170,6 +179,7 @@ export interface OpenRequest extends RecordPart {
   /** The leg whose endpoint sent it. */
   readonly from: LegIndex;
   readonly cseqIn: number;
+  /** 0 if the pod answers the request itself. */
   readonly cseqOut: number;
   /** Branch of the request that the pod sent on the other leg. */
   readonly branchOut: string;

@@ -21,6 +21,7 @@ import {
 } from '../../common/codec.ts';
 import type { Dialing } from '../../common/phone-number.ts';
 import { TRANSPORTS } from '../../common/transport.ts';
+import type { KeyPress } from '../../sip/index.ts';
 import { ATTEMPT_FAILURES, type CallTerms, type RoutedRow, type FailedAttempt } from './billing-record.ts';
 import {
   emptyHome,
@@ -42,6 +43,7 @@ import type {
   DialogRecord,
   EditableLeg,
   EditableRecord,
+  FirstOnly,
   Formats,
   FormerServer,
   HangUp,
@@ -196,6 +198,14 @@ const legFields: Fields<Stored<Leg>> = {
   isUnconfirmed: [57, flag],
   isOfferDue: [110, flag],
   versionDuringHold: [111, text],
+  firstOnly: [
+    160,
+    optional(
+      struct<FirstOnly>({
+        keys: [1, readonlyList(struct<KeyPress>({ event: [1, uint], durationMs: [2, uint] }))],
+      }),
+    ),
+  ],
   lastInvite: [58, optional(struct<AcceptedInvite>({ cseq: [1, uint], atMs: [2, uint] }))],
 };
 

@@ -1,4 +1,5 @@
 import { versionOf, withoutMirroredHold, withVersion } from '../../sip/index.ts';
+import { hasAgent } from '../first-only/agent-legs.ts';
 import { countVersions, descriptionFor, freeUnsentVersion, noteUsedVersion } from './continued-session.ts';
 import { isHeldBy } from './holds.ts';
 import { otherLeg, type EditableRecord, type LegIndex } from '../record/record.ts';
@@ -23,12 +24,12 @@ export function offerDuringHold(record: EditableRecord, leg: LegIndex, sdp: stri
 }
 
 /**
- * The former owner may have passed on descriptions that the copy lacks. If this pod is going to choose versions because of a hold, it leaves
+ * The former owner may have passed on descriptions that the copy lacks. If this pod is going to choose versions because of a hold or for an agent, it leaves
  * room for them: an endpoint may ignore a description whose version it knows.
  */
 export function skipMissedVersions(record: EditableRecord): void {
-  if (!isHeldBy(record, 0) && !isHeldBy(record, 1) && record.continuedSession?.hasFirstEndpoints !== true)
-    return;
+  const isHeld = isHeldBy(record, 0) || isHeldBy(record, 1);
+  if (!isHeld && !hasAgent(record) && record.continuedSession?.hasFirstEndpoints !== true) return;
   countVersions(record);
   for (const leg of [0, 1] as const) {
     const last = descriptionFor(record, leg, record.legs[leg].sdpSent);

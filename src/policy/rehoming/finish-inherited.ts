@@ -31,7 +31,7 @@ export function beginInherited(job: RehomeJob, nowMs: number, random: () => numb
     return [];
   }
   const acks = job.inherited
-    .filter(({ kind, open }) => kind === 'answer' && !ackNeedsAnswer(open))
+    .filter(({ kind, open }) => kind === 'answer' && open.cseqOut > 0 && !ackNeedsAnswer(open))
     .map(({ open }) => ackOpen(job, open, '', random));
   for (const { kind, open } of job.inherited) if (kind === 'refusal') closeRequest(job.record, open);
   return [...acks, ...retransmitInherited(job, nowMs, random)];

@@ -50,7 +50,7 @@ export function inheritedOf(record: EditableRecord, policy: RehomePolicy, nowMs:
       const isReliable = record.legs[open.from].transport !== 'UDP';
       const refused = isReliable ? nowMs : nowMs + (2 ** (REFUSALS - 1) - 1) * policy.t1Ms;
       const refusal: Inherited = { kind: 'refusal', open, ...start, untilMs: refused, holdsMs: nowMs };
-      if (open.method === 'UPDATE') return [refusal];
+      if (open.method === 'UPDATE' || open.cseqOut === 0) return [refusal];
       // The endpoint may still be about to answer; an ACK before its 2xx would be ignored.
       const ackMs = nowMs + policy.t1Ms;
       return [refusal, { kind: 'ack', open, ...start, nextMs: ackMs, untilMs, holdsMs: ackMs }];

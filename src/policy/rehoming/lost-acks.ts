@@ -19,7 +19,9 @@ export function repeatLastAcks(
   const { legs, open } = job.record;
   const { cseq = 0, atMs = 0 } = job.lastInvites[leg] ?? {};
   if (cseq === 0 || nowMs - atMs > share * transactionLifeMs(job.policy)) return [];
-  const relayed = open.filter(({ from, method }) => from !== leg && method === 'INVITE');
+  const relayed = open.filter(
+    ({ cseqOut, from, method }) => from !== leg && method === 'INVITE' && cseqOut > 0,
+  );
   const cseqs = new Set([...relayed.filter(({ acked }) => acked).map(({ cseqOut }) => cseqOut), cseq]);
   return [...cseqs].flatMap((each): RehomeEffect[] => {
     const invite = relayed.find(({ cseqOut }) => cseqOut === each);

@@ -1,6 +1,7 @@
 // The state machine that re-homes one call after a takeover. It takes one event at a time, moves each leg through the
 // phases of `LegPhase`, and returns the effects for its caller to perform. It does no I/O.
 
+import { isSpared } from '../../dialog/first-only/agent-legs.ts';
 import { noteInCall, provesAlive } from '../../dialog/record/last-alive.ts';
 import { isBusy } from '../../dialog/record/open-request.ts';
 import type { LegIndex } from '../../dialog/record/record.ts';
@@ -20,7 +21,7 @@ import {
 import { forgetEndpoint, isHome, type JobContext, type LegProgress, type RehomeJob } from './job.ts';
 import { repeatLastAcks } from './lost-acks.ts';
 import { methodFor } from './method.ts';
-import { failAttempt, loseDialog, refuse, silence } from './outcome.ts';
+import { failAttempt, loseDialog, refuse, silence, spare } from './outcome.ts';
 import { transactionLifeMs } from './policy.ts';
 import { acknowledgeSuccess, markHome, succeed } from './success.ts';
 import { prefersUpdate } from './user-agents.ts';
@@ -105,6 +106,7 @@ function onGo(job: RehomeJob, progress: LegProgress, context: JobContext): Rehom
     progress.dueMs = context.nowMs + BUSY_MS;
     return [release(progress)];
   }
+  if (isSpared(job.record.legs[progress.leg])) return [release(progress), ...spare(job, progress, context)];
   if (progress.reoffer || progress.tookUpdate) progress.method = 'INVITE';
   else if (!progress.triedOtherMethod) progress.method = methodFor(job, progress.leg);
   const request = sendAttempt(job, progress, context.nowMs, context.random);

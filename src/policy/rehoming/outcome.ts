@@ -10,6 +10,7 @@ import { glareWaitMs, isTemporary, refusedWaitMs, unreachedWaitMs } from './back
 import type { RehomeEffect } from './effect.ts';
 import { uncopiedInvites } from './inherited.ts';
 import type { JobContext, LegProgress, RehomeJob } from './job.ts';
+import { repeatLastAcks } from './lost-acks.ts';
 import { ruleFor } from './method.ts';
 import { markHome } from './success.ts';
 import { followsUpdate } from './user-agents.ts';
@@ -23,6 +24,9 @@ const CHALLENGES = 3;
 /** A call ends after this many attempts without a response and at least this time, if the listener reaches other peers. */
 const SILENCES = 3;
 const SILENT_MS = 60_000;
+/** By this time after a 2xx, in multiples of T1, its sender has retransmitted it twice if the ACK was lost. */
+const ACK_REPAIRED_AFTER = 4;
+
 /** Shortest and longest wait for a Retry-After. */
 const SHORTEST_WAIT_MS = 1_000;
 const LONGEST_WAIT_MS = 60_000;
@@ -117,9 +121,14 @@ export function refuse(
   progress.waitedOnRequest = false;
   progress.credentials = [];
   progress.challenges = 0;
-  const mayPass = isTemporary(status, nowMs - job.beganMs);
+  const leg = job.record.legs[progress.leg];
+  // An agent gets one re-INVITE for a new relay, and no other method.
+  const isLast = leg.firstOnly !== undefined && leg.isOfferDue && status !== 491;
+  const mayPass = !isLast && isTemporary(status, nowMs - job.beganMs);
   if (!mayPass && !needsRequest(job, progress)) return settle(job, progress, nowMs);
-  if (mayTryOtherMethod(job, progress, status)) {
+  if (isLast) {
+    leg.isOfferDue = progress.reoffer = false;
+  } else if (mayTryOtherMethod(job, progress, status)) {
     progress.glares = 0;
     progress.triedOtherMethod = true;
     progress.method = progress.method === 'INVITE' ? 'UPDATE' : 'INVITE';
@@ -138,8 +147,7 @@ export function refuse(
   // A refusal that is probably temporary is reported only once, however often it is repeated.
   const kept = progress.isReported ? [] : keep(job, progress, why, nowMs);
   progress.isReported = true;
-  const { endpointChoseCallId } = job.record.legs[progress.leg];
-  return [...waitFor(progress, nowMs + glareWaitMs(endpointChoseCallId, true, random)), ...kept];
+  return [...waitFor(progress, nowMs + glareWaitMs(leg.endpointChoseCallId, true, random)), ...kept];
 }
 
 /**
@@ -154,6 +162,20 @@ function settle(job: RehomeJob, progress: LegProgress, nowMs: number): RehomeEff
   progress.phase = 'home';
   markHome(job, progress.leg, nowMs);
   return [{ type: 'changed' }, { type: 'home', leg: progress.leg, by: 'endpoint' }];
+}
+
+/**
+ * Settles the leg of an agent without a request. It only gets its ACK again if the former owner has failed too soon to
+ * notice a loss of that ACK.
+ */
+export function spare(job: RehomeJob, progress: LegProgress, context: JobContext): RehomeEffect[] {
+  const leg = job.record.legs[progress.leg];
+  const mayLackAck = leg.aliveMs - (leg.lastInvite?.atMs ?? 0) < ACK_REPAIRED_AFTER * job.policy.t1Ms;
+  const acks = mayLackAck ? repeatLastAcks(job, progress.leg, context) : [];
+  // A BYE that the agent has sent meanwhile is retransmitted to this pod.
+  leg.isUnconfirmed = false;
+  progress.reoffer = false;
+  return [...acks, ...settle(job, progress, context.nowMs)];
 }
 
 /** Lets the leg wait until `dueMs`, without a pacing slot. */

@@ -1,4 +1,5 @@
 import { contactUri } from '../../dialog/addresses/contact-uri.ts';
+import { keepsSession } from '../../dialog/first-only/agent-legs.ts';
 import { noteHoldInAnswer } from '../../dialog/sdp/holds.ts';
 import { hasStableContact } from '../../dialog/addresses/hop.ts';
 import { buildLegRequest } from '../../dialog/messages/local-request.ts';
@@ -152,6 +153,7 @@ function takeAnswer(
     return [ack];
   }
   const told = progress.direction === 'mirrored' ? far.sdpSent : known;
+  if (keepsSession(far, answer)) return [];
   if (told !== '' && isNewToOther(job, progress, answer, told) && job.rounds < ROUNDS) {
     job.rounds++;
     far.sdpSent = leg.sdpReceived;

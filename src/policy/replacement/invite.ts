@@ -129,6 +129,7 @@ function newLeg({ epoch, legs }: DialogRecord, start: InvitationStart): Editable
     listenerContact: old.listenerContact,
     localCSeqEpoch: epoch,
     session: old.session,
+    firstOnly: old.firstOnly && { keys: [] },
     home: { pod, epoch },
   } satisfies Partial<Leg>);
   leg.rehomeResult = { ...leg.rehomeResult, sinceMs: nowMs };

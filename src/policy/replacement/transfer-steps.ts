@@ -65,6 +65,14 @@ export function attachParty(
   });
 }
 
+/** After {@link attachParty}: the call keeps its own media session, so that of the call to the new party becomes unused. */
+export function keepOwnSession(record: EditableRecord, leg: LegIndex): void {
+  const { beforeTransfer: before } = record;
+  if (!before) return;
+  const { dialled } = replacementOf(record, leg);
+  record.beforeTransfer = { ...exchange(record, leg, { ...before, dialled }), dialled: before.dialled };
+}
+
 /**
  * Withholds the new party's identity from the remaining party, because it was withheld in the call that the new party
  * leaves.

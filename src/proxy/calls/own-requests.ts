@@ -35,6 +35,9 @@ import { allowingTransfers } from './transferred-calls.ts';
 /** How often a BYE is repeated with credentials. */
 const MAX_CHALLENGES = 2;
 
+/** The result of a check that an agent does not get. It proves nothing. */
+const NOT_ASKED = 503;
+
 /** The requests that ask whether an endpoint knows a dialog. */
 export type PingMethod = 'OPTIONS' | 'INFO';
 
@@ -189,6 +192,10 @@ export class OwnRequests {
   /** Sends a request without a body to a leg's endpoint. `done` gets the status of the response, 408 without one. */
   ping(dialog: Dialog, leg: LegIndex, ping: Ping, done: (status: number) => void): void {
     const record = editableOf(dialog);
+    if (record.legs[leg].firstOnly) {
+      done(NOT_ASKED);
+      return;
+    }
     const { cseq = takeCSeq(record.legs[leg], record.epoch), localTag, method, through } = ping;
     const extraHeaders = method === 'INFO' ? [INFO_TYPE] : [];
     const written = localTag === undefined ? record : withChangedLeg(record, leg, { localTag });

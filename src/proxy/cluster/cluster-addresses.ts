@@ -27,7 +27,7 @@ type Announcement = PodMessage & { kind: 'addresses' };
 export interface ClusterAddressesParts {
   readonly knownTargets: KnownTargets;
   readonly listeners: Listeners;
-  readonly mesh: Pick<MeshView, 'pod'>;
+  readonly mesh: Pick<MeshView, 'alivePods' | 'pod' | 'silentPods'>;
   readonly live: LiveConfig;
   readonly monotonicMs: () => number;
   readonly messenger: PodMessenger;
@@ -53,6 +53,8 @@ export class ClusterAddresses {
   readonly #pods = new Map<string, string>();
   /** When each address was last announced by another pod than before, as happens all the time behind a common NAT. */
   readonly #sharedMs = new Map<string, number>();
+  /** The pods that have last announced a lower level than this pod's. */
+  readonly #older = new Set<string>();
 
   /** `repeatOthers` is called at each interval, for what else the pods tell each other at that pace. */
   constructor(parts: ClusterAddressesParts, repeatOthers?: () => void) {
@@ -100,7 +102,9 @@ export class ClusterAddresses {
   }
 
   /** Stores the addresses and the time that another pod has sent. */
-  learn(from: string, { addresses, clock, others }: Omit<Announcement, 'kind'>): void {
+  learn(from: string, { addresses, clock, level = 0, others }: Omit<Announcement, 'kind'>): void {
+    if (level < MESSAGE_LEVEL) this.#older.add(from);
+    else this.#older.delete(from);
     if (clock) this.#parts.runtime.clock.compare(clock);
     const nowMs = this.#parts.monotonicMs();
     for (const { address, ageMs } of [...addresses.map((address) => ({ address, ageMs: 0 })), ...others]) {
@@ -115,6 +119,13 @@ export class ClusterAddresses {
       this.#sharedMs.delete(address);
       if (nowMs - atMs >= NAMED_MS) this.#heard.delete(address);
     }
+  }
+
+  /** A pod of release 0.8 that may take a call over: one that is alive, or only silent. Release 0.10 removes this check. */
+  get olderPod(): string | undefined {
+    const { mesh } = this.#parts;
+    if (this.#older.size === 0) return undefined;
+    return [...mesh.alivePods(), ...mesh.silentPods()].find((pod) => this.#older.has(pod));
   }
 
   #notePod(address: string, pod: string): void {

@@ -3,31 +3,36 @@
 // fails or has lost the session, the call is marked with `hasLostMedia`, so that it gets a new session.
 
 import { sortedBy } from '../../common/order.ts';
+import { assumedOffer, isAssumed } from '../../dialog/first-only/assumed-offer.ts';
+import type { LegStart } from '../../dialog/record/call-start.ts';
 import { descriptionFor, fittedTo } from '../../dialog/sdp/continued-session.ts';
 import { descriptionRole, mayNegotiate } from '../../dialog/sdp/description-role.ts';
-import { otherLeg, type DialogRecord, type LegIndex, type MediaSession } from '../../dialog/record/record.ts';
+import {
+  otherLeg,
+  type DialogRecord,
+  type FirstOnly,
+  type LegIndex,
+  type MediaSession,
+} from '../../dialog/record/record.ts';
 import {
   asAnswer,
   flat,
   nextDescription,
   parseStreams,
   sdpOf,
+  withBody,
   withDescription,
   type SipMessage,
 } from '../../sip/index.ts';
 import { EDIT } from '../base/edit-key.ts';
 import type { Runtime } from '../base/runtime.ts';
+import type { ClusterAddresses } from '../cluster/cluster-addresses.ts';
 import type { MediaQuality } from './engines/media-quality.ts';
 import type { Description } from './engines/relay-engine.ts';
 import { relayOf, type RelayAddress } from '../../dialog/record/relay-address.ts';
 import { RelayAttempts, type Attempt, type RelayedCall } from './relay-attempts.ts';
 import { nameOfRelay } from './relay-client.ts';
-import {
-  SessionCommands,
-  type Callee,
-  type SessionCommandsParts,
-  type KeyToPlay,
-} from './session-commands.ts';
+import { SessionCommands, type SessionCommandsParts, type KeyToPlay } from './session-commands.ts';
 
 /** A call as its media session sees it. */
 export interface MediaCall extends RelayedCall {
@@ -55,7 +60,9 @@ interface Offer {
   original: string;
 }
 
-export type MediaSessionsParts = SessionCommandsParts;
+export interface MediaSessionsParts extends SessionCommandsParts {
+  readonly addresses: ClusterAddresses;
+}
 
 /**
  * Puts media relays between the endpoints of calls. A session description is changed on its way into the pod, so the record
@@ -85,6 +92,7 @@ export class MediaSessions {
     invite: SipMessage,
     use: (invite: SipMessage | undefined) => void,
   ): void {
+    for (const leg of call[EDIT].legs) leg.firstOnly = this.#firstOnlyOf(call, target, leg);
     this.#offer(call, target, invite, (offered) => {
       const withoutRelay = offered ? 'bypassed' : 'rejected';
       this.#runtime.metrics.mediaSessions.inc({ result: call.record.media ? 'relayed' : withoutRelay });
@@ -98,31 +106,57 @@ export class MediaSessions {
    */
   offerTo(
     call: MediaCall,
-    callee: Callee,
+    callee: LegStart,
     invite: SipMessage,
     use: (invite: SipMessage | undefined) => void,
   ): void {
     const { legs, media } = call[EDIT];
-    const original = call.relayedOffer?.from === 0 ? call.relayedOffer.original : legs[0].sdpOriginal;
-    if (
-      !media ||
-      original === '' ||
-      this.commands.needSameOffer(legs[1], callee) ||
-      streamsIn(invite) === ''
-    ) {
+    const firstOnly = media && this.#firstOnlyOf(call, media.target, callee);
+    const given = call.relayedOffer?.from === 0 ? call.relayedOffer.original : legs[0].sdpOriginal;
+    const isLate = isAssumed(given) || sdpOf(invite) === '';
+    const isSame = !firstOnly === !legs[1].firstOnly && this.commands.needSameOffer(legs[1], callee);
+    const needsOffer = isLate
+      ? (firstOnly !== undefined) !== isAssumed(given) || (isAssumed(given) && !isSame)
+      : given !== '' && !isSame && streamsIn(invite) !== '';
+    legs[1].firstOnly = firstOnly;
+    if (!media || !needsOffer) {
       use(invite);
       return;
     }
     const offer = (): void => {
       // The early media of the last callee says nothing about the next one.
       Object.assign(legs[1], { listener: callee.listener, target: callee.target ?? '', sdpOriginal: '' });
-      this.#offer(call, media.target, withDescription(invite, original), (offered) => {
+      const next = isLate ? this.#assumeOffer(call, invite) : withDescription(invite, given);
+      this.#offer(call, media.target, next, (offered) => {
         if (call.phase.name === 'ended') this.end(call.record);
         use(offered);
       });
     };
     // The session is ended first, since it would keep some of its first offer, such as the suites for SRTP.
     call.outbox.after(this.commands.end.bind(this.commands, call.record, relayOf(media)), offer);
+  }
+
+  /** What a new leg keeps if its endpoint takes only one offer. A pod of 0.8 would ignore that in the record. */
+  #firstOnlyOf({ record }: MediaCall, relays: string, leg: LegStart): FirstOnly | undefined {
+    const { addresses, knownTargets } = this.#parts;
+    if (!knownTargets.isFirstOnly(leg)) return undefined;
+    const { olderPod } = addresses;
+    if (olderPod === undefined && this.#parts.relays.settingsOf(relays)?.engine !== 'RTPProxy')
+      return { keys: [] };
+    const why =
+      olderPod === undefined ? 'the relay is no rtpengine' : `pod ${olderPod} runs an earlier release`;
+    this.#runtime.decisions.aboutCall(record, 'relay', `ignores offers: FirstOnly: ${why}`);
+    return undefined;
+  }
+
+  /** The INVITE of a caller that has made no offer: with an assumed one if the callee is an agent, and otherwise without. */
+  #assumeOffer(call: MediaCall, invite: SipMessage): SipMessage {
+    const [caller, callee] = call[EDIT].legs;
+    caller.sdpOriginal = callee.firstOnly
+      ? assumedOffer(this.#parts.listeners.familyOf(caller.listener))
+      : '';
+    call.relayedOffer = undefined;
+    return withBody(invite, caller.sdpOriginal);
   }
 
   /**
@@ -156,7 +190,9 @@ export class MediaSessions {
       }
       const mayGoOn = relays.settingsOf(target)?.whenUnavailable === 'Bypass';
       record.media = undefined;
-      use(mayGoOn ? invite : undefined);
+      for (const leg of record.legs) leg.firstOnly = undefined;
+      if (!mayGoOn) use(undefined);
+      else use(isAssumed(offer.sdp) ? withBody(invite, '') : invite);
     });
   }
 

@@ -1,3 +1,4 @@
+import { keepsSession } from '../../dialog/first-only/agent-legs.ts';
 import { descriptionFor, fittedTo, sessionToContinue } from '../../dialog/sdp/continued-session.ts';
 import { replacementAt } from '../../dialog/record/either-leg.ts';
 import { asWantedBy } from '../../dialog/sdp/holds.ts';
@@ -184,7 +185,8 @@ export function originalFor(record: DialogRecord, leg: LegIndex): string {
 /** The description that the endpoint of leg `to` has got last, if that still fits `sdp`; otherwise `sdp` as a new offer. */
 export function descriptionAfterSwitch(record: DialogRecord, to: LegIndex, sdp: string): string {
   const known = record.legs[to].sdpSent;
-  if (isSentAlike(sdp, known) && playsSourcesOf(sdp, known)) return known;
+  if (keepsSession(record.legs[to], sdp) || (isSentAlike(sdp, known) && playsSourcesOf(sdp, known)))
+    return known;
   return flat(descriptionFor(record, to, asOffer(sdp)));
 }
 

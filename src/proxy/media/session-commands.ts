@@ -1,6 +1,8 @@
 import { isDeepStrictEqual } from 'node:util';
 import { BoundedMap } from '../../common/bounded-map.ts';
 import { fnv1a } from '../../common/fnv.ts';
+import { hasAgent } from '../../dialog/first-only/agent-legs.ts';
+import { isAssumed } from '../../dialog/first-only/assumed-offer.ts';
 import { hasNewEndpoint } from '../../dialog/sdp/continued-session.ts';
 import { otherLeg, type DialogRecord, type LegIndex } from '../../dialog/record/record.ts';
 import { publicPartOf } from '../../dialog/addresses/token.ts';
@@ -9,14 +11,16 @@ import { mediaFamilyOf, type KeyPress } from '../../sip/index.ts';
 import type { LimitReports } from '../base/limit-reports.ts';
 import type { KnownTargets } from '../transport/known-targets.ts';
 import type { Listeners } from '../transport/listeners.ts';
+import { forAgents, type Translate } from './agent-translation.ts';
 import { turned, type MediaQuality } from './engines/media-quality.ts';
-import type {
-  Description,
-  RelayEngine,
-  RelayFailure,
-  RelaySession,
-  RelaySounds,
-  RelaySide,
+import {
+  type Description,
+  type RelayEngine,
+  type RelayFailure,
+  type RelaySession,
+  type RelaySide,
+  type RelaySounds,
+  type Sound,
 } from './engines/relay-engine.ts';
 import { relayOf, type RelayAddress } from '../../dialog/record/relay-address.ts';
 import { nameOfRelay } from './relay-client.ts';
@@ -37,8 +41,10 @@ export interface KeyToPlay {
   readonly mayWait: boolean;
 }
 
-/** A ringing tone for the endpoint of leg `to`. */
+/** A sound for the endpoint of leg `to`. */
 export interface Tone {
+  /** A ringing tone by default. */
+  readonly sound?: Sound;
   readonly to: LegIndex;
   readonly quietMs?: number | undefined;
   /** Checked after `quietMs`, just before the tone is played. */
@@ -93,7 +99,10 @@ export class SessionCommands {
         use(sdps);
         return;
       }
-      engine.translate(session, { ...next, from: sideAt(record, next.from) }, (outcome) => {
+      const translate: Translate = (description, settled) => {
+        engine.translate(session, { ...description, from: sideAt(record, description.from) }, settled);
+      };
+      (hasAgent(record) ? forAgents(translate, record, sdps.at(-1)) : translate)(next, (outcome) => {
         if (typeof outcome === 'string') {
           sdps.push(outcome);
           giveNext();
@@ -138,17 +147,17 @@ export class SessionCommands {
   }
 
   /**
-   * Has the relay of a call play one ringing tone to an endpoint, unless the other endpoint sends audio within `quietMs`, such as music on hold.
+   * Has the relay of a call play one sound to an endpoint, unless the other endpoint sends audio within `quietMs`, such as music on hold.
    * The relay does not mix them, so the endpoint would get two streams at once.
    */
-  ring(record: DialogRecord, { isWanted, quietMs = LISTEN_MS, to }: Tone): void {
+  ring(record: DialogRecord, { isWanted, quietMs = LISTEN_MS, sound = 'ringing', to }: Tone): void {
     const relay = record.media && relayOf(record.media);
     if (!relay || !this.#parts.relays.isUsable(record.media.target, relay)) return;
     const { sounds } = this.#engineOf(record, relay);
     if (!sounds) return;
     const [session, side] = [this.#sessionOf(record, relay), sideAt(record, to)];
     this.#listen(sounds, session, { side: otherLeg(side), forMs: quietMs }, (isSending) => {
-      if (!isSending && isWanted()) sounds.ring(session, side);
+      if (!isSending && isWanted()) sounds.ring(session, side, sound);
     });
   }
 
@@ -269,7 +278,8 @@ export class SessionCommands {
     const { listeners, relays } = this.#parts;
     const target = media?.target ?? '';
     const sideOf = (index: LegIndex): RelaySide => {
-      const { listener, sdpOriginal, sdpSent, target: own } = legs[index];
+      const { firstOnly, listener, sdpOriginal, sdpSent, target: own } = legs[index];
+      const sdp = isAssumed(sdpOriginal) ? '' : sdpOriginal;
       const {
         flags,
         interface: name,
@@ -280,8 +290,9 @@ export class SessionCommands {
         flags,
         interface: name,
         media: kind,
-        needsEvents,
-        sdp: sdpOriginal,
+        needsEvents: needsEvents || firstOnly !== undefined,
+        isFirstOnly: firstOnly !== undefined,
+        sdp,
         sdpSent,
         family: mediaFamilyOf(sdpOriginal) ?? listeners.familyOf(listener),
         external: listeners.isExternal(listener) ? relays.externalOf(target, relay) : undefined,
@@ -293,7 +304,7 @@ export class SessionCommands {
       id: mediaName?.id ?? publicPartOf(id),
       sides: [sideOf(sideAt(record, 0)), sideOf(sideAt(record, 1))],
       flags: relays.settingsOf(target)?.flags ?? [],
-      isContinued: hasNewEndpoint(record),
+      isContinued: hasNewEndpoint(record) || hasAgent(record),
     };
   }
 }

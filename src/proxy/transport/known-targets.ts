@@ -2,6 +2,7 @@ import { byName } from '../../common/by-name.ts';
 import { canonicalHost, plainAddress } from '../../common/ip-address.ts';
 import { SetMap } from '../../common/set-map.ts';
 import { defaultPort, type Transport } from '../../common/transport.ts';
+import type { LegStart } from '../../dialog/record/call-start.ts';
 import type { PeerAddress } from '../../dialog/record/record.ts';
 import { isReferred } from '../../policy/replacement/referred-headers.ts';
 import { DIALLED_ACCOUNT } from '../../schema/config/account-settings.ts';
@@ -41,12 +42,16 @@ export class KnownTargets {
   #byAccount: ReadonlyMap<string, TargetConfig> = new Map();
   /** The site and host of each address of the targets with `transfers: Handle`. */
   #referrers: ReadonlySet<string> = new Set();
+  /** The same for the targets with `endpoints.offers: FirstOnly`. */
+  #agents: ReadonlySet<string> = new Set();
   #networks = new TargetNetworks();
   /** The listeners that face each target; empty unless some target has `sources`. */
   #facing: ReturnType<typeof facingListeners> = new Map();
   #callers: ReadonlyMap<string, DefaultCallers> = new Map();
   /** Whether some target has `sources` or `calledDomains`. */
   hasTenants = false;
+  /** Whether some target has `endpoints.offers: FirstOnly`. */
+  hasFirstOnly = false;
 
   constructor(hosts: Hosts, routing: Routing = { targets: [] }) {
     this.#hosts = hosts;
@@ -63,13 +68,11 @@ export class KnownTargets {
         .toReversed()
         .flatMap((target) => (target.account ? [[accountKey(target.account), target]] : [])),
     );
-    this.#referrers = new Set(
-      targets
-        .flatMap(({ addresses, transfers }) => (transfers === 'Handle' ? addresses : []))
-        .map(({ address, site }) => `${site} ${canonicalHost(address)}`),
-    );
+    this.#referrers = placesOf(targets.filter(({ transfers }) => transfers === 'Handle'));
+    this.#agents = placesOf(targets.filter(isFirstOnly));
     this.#networks = new TargetNetworks(targets);
     this.hasTenants = targets.some(isTenant);
+    this.hasFirstOnly = targets.some(isFirstOnly);
     this.#facing = this.hasTenants ? facingListeners({ routes, targets }) : new Map();
     this.#callers = defaultCallers({ routes, targets });
     this.#senders = new SetMap();
@@ -105,6 +108,14 @@ export class KnownTargets {
   /** Whether a target with `transfers: Handle` lists this address in a site, even if this pod does not reach it. */
   handlesTransfersAt(site: string, address: string): boolean {
     return this.#referrers.size > 0 && this.#referrers.has(`${site} ${canonicalHost(address)}`);
+  }
+
+  /** Whether an endpoint takes only its first offer. It has no target if this pod does not reach its address. */
+  isFirstOnly({ peer, site = '', target = '' }: Pick<LegStart, 'peer' | 'site' | 'target'>): boolean {
+    if (!this.hasFirstOnly) return false;
+    return target === ''
+      ? this.#agents.has(`${site} ${canonicalHost(peer.address)}`)
+      : isFirstOnly(this.named(target));
   }
 
   named(name: string | undefined): TargetConfig | undefined {
@@ -190,6 +201,19 @@ export class KnownTargets {
     const all = new Set([...listed, ...(isOwnServer ? [] : this.callingFrom(address))]);
     return tenantsFor([...all], target?.host ?? '');
   }
+}
+
+function isFirstOnly(target: TargetConfig | undefined): boolean {
+  return target?.endpoints?.offers === 'FirstOnly';
+}
+
+/** The site and host of each address of these targets. */
+function placesOf(targets: readonly TargetConfig[]): Set<string> {
+  return new Set(
+    targets.flatMap(({ addresses }) =>
+      addresses.map(({ address, site }) => `${site} ${canonicalHost(address)}`),
+    ),
+  );
 }
 
 function isTenant({ calledDomains, sources }: TargetConfig): boolean {

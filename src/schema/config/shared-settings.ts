@@ -334,6 +334,11 @@ export const targetFields = {
         doc: 'Flags of rtpengine for the session descriptions that the servers get, in addition to `mediaRelays.flags`. Codecs that they remove are also removed from the offers of the servers, unless no codec would remain. Flags about the source of media, such as `strict-source`, apply to the media that the servers send.',
         optional: true,
       },
+      offers: {
+        schema: choice('All', 'FirstOnly'),
+        doc: 'Which offers the servers get. FirstOnly: a server needs only one INVITE with an offer, its answer, ACK, CANCEL and BYE. The pods answer holds, UPDATE, PRACK and session timers in its place, make an offer for a caller that sends none, and turn DTMF by INFO into RTP. The routes of the target need rtpengine. Default: All.',
+        optional: true,
+      },
     }),
     doc: 'The media of the servers in calls with a media relay, both to the target and from it.',
     optional: true,

@@ -32,7 +32,7 @@ export function plainMediaCauses(routing: DraftRouting): (route: DraftRoute) => 
   };
 }
 
-function placesCalls({ match, numbers, to, via }: DraftRoute): boolean {
+export function placesCalls({ match, numbers, to, via }: DraftRoute): boolean {
   return via !== undefined && (to ?? numbers) !== undefined && match?.methods?.includes('INVITE') !== false;
 }
 

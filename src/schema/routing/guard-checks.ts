@@ -3,6 +3,7 @@ import type { Draft } from '../base/schema.ts';
 import { checkCollector, type HepSettings } from '../config/capture-settings.ts';
 import { checkAccess } from './access-checks.ts';
 import { checkEncryptedMedia } from './encrypted-media.ts';
+import { checkFirstOnly } from './first-only-checks.ts';
 import type { DraftRouting } from './routing-draft.ts';
 import { checkSecuredTargets } from './secured-target.ts';
 
@@ -14,5 +15,6 @@ export function checkGuards(
   checkAccess(document, root);
   checkSecuredTargets(document, root);
   checkEncryptedMedia(document, root);
+  checkFirstOnly(document, root);
   checkCollector(document.capture?.hep, root.key('capture.hep'));
 }

@@ -30,7 +30,7 @@ interface Target extends BalanceSettings {
   contact: string;
   credentials: object;
   dialing: object;
-  endpoints: { media: string; mediaFlags: readonly string[] };
+  endpoints: { media: string; mediaFlags: readonly string[]; offers: string };
   mediaRelays: { engine: string; flags: readonly string[]; whenUnavailable: string };
   redirects: { to: readonly string[]; copyHeaders: readonly string[] };
   register: { via: string };

@@ -55,6 +55,7 @@ const caller: Leg = {
   answerSource: undefined,
   isOfferDue: false,
   versionDuringHold: '',
+  firstOnly: undefined,
   aliases: '',
   aliveMs: 0,
   isUnconfirmed: false,

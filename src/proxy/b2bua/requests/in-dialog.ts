@@ -1,3 +1,4 @@
+import { isAckForPod } from '../../../dialog/first-only/agent-legs.ts';
 import { applyRequest } from '../../../dialog/record/apply.ts';
 import { hasReferrerLeft } from '../../../dialog/record/either-leg.ts';
 import { forwardRequest } from '../../../dialog/messages/forward-request.ts';
@@ -24,6 +25,7 @@ import type { Transactions } from '../../transactions/transactions.ts';
 import { sourceOf, type Flow, type Send } from '../../transport/flow.ts';
 import type { KnownTargets } from '../../transport/known-targets.ts';
 import type { Listeners } from '../../transport/listeners.ts';
+import type { AgentRequests } from '../first-only/agent-requests.ts';
 import type { InDialogExchange } from './in-dialog-exchange.ts';
 import { type ExchangeStart, type OtherDelivery } from './in-dialog-exchange.ts';
 import type { ListenerMoves } from './listener-moves.ts';
@@ -39,6 +41,7 @@ import type { ReconnectedCallers } from './reconnected-callers.ts';
 const TRYING_MS = 200;
 
 export interface InDialogParts {
+  readonly agentRequests: AgentRequests;
   readonly consents: ConsentTaker;
   readonly formerLegs: FormerLegs;
   readonly gateways: GatewayPods;
@@ -134,6 +137,7 @@ export class InDialogRequests {
       });
       return;
     }
+    if (call.record.legs[otherLeg(from)].firstOnly && this.#parts.agentRequests.take(received)) return;
     if (request.method === 'INFO') playKey(this.#parts, received, this.#relay.bind(this, received));
     else this.#relay(received);
   }
@@ -170,8 +174,9 @@ export class InDialogRequests {
   }
 
   #acknowledge(call: Call, from: LegIndex, given: SipMessage, flow: Flow): void {
-    const { listeners, media, mesh, nextHops, writer, send } = this.#parts;
-    media.translate(call, from, given, (ack) => {
+    const { agentRequests, listeners, media, mesh, nextHops, writer, send } = this.#parts;
+    const translator = call.record.legs[otherLeg(from)].firstOnly ? agentRequests : media;
+    translator.translate(call, from, given, (ack) => {
       call.outbox.after<Flow>(nextHops.ofCall.bind(nextHops, call, otherLeg(from)), (onward) => {
         const hop = listeners.hop(onward.listener, onward.transport);
         if (!hop) return;
@@ -188,7 +193,8 @@ export class InDialogRequests {
         });
         call.slot.offers?.reached(from, ack);
         writer.saveApplied(call, applied, () => {
-          if (!call.record.transfer || !hasReferrerLeft(call.record, otherLeg(from))) send(onward, text);
+          const { record } = call;
+          if (!isAckForPod(record, from, ack) && !hasReferrerLeft(record, otherLeg(from))) send(onward, text);
           if (call.repeats) this.#parts.owedAnswers.review(call);
         });
       });

@@ -27,6 +27,8 @@ import type { RingingCopies, RingingCopy } from '../../calls/ringing/ringing-cop
 import type { MediaSessions } from '../../media/media-sessions.ts';
 import type { ClientRequest, ServerHandle } from '../../transactions/handles.ts';
 import type { Transactions } from '../../transactions/transactions.ts';
+import type { OwnPracks } from '../first-only/own-pracks.ts';
+import type { ReliableResponses } from '../first-only/reliable-responses.ts';
 import { CANCELLED, NO_MEDIA_RELAY, SERVERS_FULL, unanswered } from './call-failures.ts';
 import { applyCalleeResponse } from './callee-response.ts';
 import type { CalleeSearch } from './callee-search.ts';
@@ -57,7 +59,9 @@ export interface InitialInviteParts {
   readonly newRecord: NewRecord;
   readonly newSearch: (start: SearchStart) => CalleeSearch;
   readonly owedAnswers: OwedAnswers;
+  readonly ownPracks: OwnPracks;
   readonly reconnected: ReconnectedCallers;
+  readonly reliableResponses: ReliableResponses;
   readonly requests: OwnRequests;
   readonly responder: Responder;
   readonly ringing: RingingCopies;
@@ -284,6 +288,7 @@ export class InitialInvite implements SearchUser, Setup {
   /** Passes on a provisional response or a 2xx of the callee, after the earlier messages in the outbox. */
   progressed(response: SipMessage): void {
     this.#call.outbox.admit(() => {
+      if (this.#parts.reliableResponses.postpones(this.#call, response, this)) return;
       if (response.status < 200) this.#provisional(response);
       else this.#success(response);
     });
@@ -292,11 +297,12 @@ export class InitialInvite implements SearchUser, Setup {
   #provisional(response: SipMessage): void {
     if (!this.#parts.writer.edit(this.#call, (record) => noteEarlyDialog(this.early, record, response)))
       return;
+    const { ownPracks, reliableResponses } = this.#parts;
+    if (!ownPracks.acknowledge(this.#call, response)) return;
     if (response.toTag !== '') this.#targets.noteRinging();
     this.#call.measure();
     this.#parts.media.translate(this.#call, 1, response, (translated) => {
-      const { text } = this.#translate(translated);
-      this.#parts.transactions.respond(this.#server, response.status, text);
+      reliableResponses.send(this.#call, this.#server, translated, (shown) => this.#translate(shown).text);
     });
   }
 
@@ -312,7 +318,7 @@ export class InitialInvite implements SearchUser, Setup {
     // branch.
     if (this.early.length > 1) this.#parts.media.restore(call);
     this.#parts.media.translate(call, 1, response, (translated) => {
-      this.#answer(translated);
+      this.#answer(this.#parts.reliableResponses.success(call, this.#server, translated));
     });
   }
 

@@ -2,6 +2,7 @@ import { beginsSubscription } from '../../../dialog/record/subscription.ts';
 import type { SipMessage } from '../../../sip/index.ts';
 import { Admission } from '../admission/admission.ts';
 import type { AdmissionServices } from '../admission/services.ts';
+import { buildFirstOnly } from '../first-only/services.ts';
 import type { HookServices } from '../hooks/services.ts';
 import type { ServerLoadServices } from '../server-load/services.ts';
 import type { Core } from '../../calls/core.ts';
@@ -69,6 +70,7 @@ export function buildRequests(given: Given & DiallingServices & RequestTakers): 
   const { runtime } = given;
   const parts = {
     ...given,
+    ...buildFirstOnly(given),
     newExclusive: (start: ExclusiveStart) => new ExclusiveInvite(runtime, given, start),
     reconnected: new ReconnectedCallers(given),
   };

@@ -1,4 +1,5 @@
 import { flat } from '../../../common/flat.ts';
+import { keepsSession } from '../../../dialog/first-only/agent-legs.ts';
 import { descriptionFor, fittedTo, sessionToContinue } from '../../../dialog/sdp/continued-session.ts';
 import {
   otherLeg,
@@ -7,7 +8,14 @@ import {
   type LegIndex,
 } from '../../../dialog/record/record.ts';
 import { relayOf } from '../../../dialog/record/relay-address.ts';
-import { changesSession, directionOf, withNextVersion, withoutHold } from '../../../sip/index.ts';
+import {
+  asOffer,
+  changesSession,
+  directionOf,
+  nextDescription,
+  withNextVersion,
+  withoutHold,
+} from '../../../sip/index.ts';
 import type { Description } from '../../media/engines/relay-engine.ts';
 import { movesPorts, type MediaSessions } from '../../media/media-sessions.ts';
 import { descriptionAfterSwitch, originalFor } from '../../media/new-servers.ts';
@@ -31,6 +39,8 @@ export interface PartyMedia {
   readonly sdp: string;
   /** The relay has lost the session while the party rang, so the call has to move once it has that party. */
   readonly isLost: boolean;
+  /** Set if the call keeps its session at the relay: what the new party is offered in a re-INVITE. */
+  readonly forParty?: string;
 }
 
 /** Finds what the remaining party is offered. `use` gets undefined if no relay connects the two. */
@@ -45,7 +55,9 @@ export function connectParty(
   const continued = { ...record, continuedSession: sessionToContinue(record, leg) };
   const fitted = flat(fittedTo(continued, otherLeg(leg), wanted));
   if (party.media) party.legs[1].sdpOriginal = fitted;
-  if (party.media) describe(parts, party, record.legs[otherLeg(leg)].sdpSent, use);
+  if (party.media && record.legs[otherLeg(leg)].firstOnly && !party.legs[1].firstOnly)
+    joinSession(parts, { leg, party, record, sdp: fitted }, use);
+  else if (party.media) describe(parts, party, record.legs[otherLeg(leg)].sdpSent, use);
   else use({ sdp: fitted, isLost: false });
 }
 
@@ -61,6 +73,7 @@ export function descriptionForRemaining(
 ): string {
   const remaining = otherLeg(leg);
   const next = descriptionAfterSwitch(record, remaining, sdp);
+  if (keepsSession(record.legs[remaining], sdp)) return next;
   const isOutdated = changesSession(party.legs[0].sdpOriginal, originalFor(record, leg));
   if (!isOutdated || next !== record.legs[remaining].sdpSent) return next;
   const following = descriptionFor(record, remaining, next);
@@ -92,4 +105,32 @@ function describe(
   const session: DialogRecord = { ...party, legs: [{ ...caller, sdpSent: known }, callee] };
   if (relays.isUsable(target, relay)) media.commands.describe(session, relay, exchange, described);
   else described();
+}
+
+/** Gives the new party the referrer's place in the call's own session, since the remaining party takes no re-INVITE. */
+function joinSession(
+  parts: PartyMediaParts,
+  { leg, party, record, sdp }: AnsweringParty,
+  use: (media: PartyMedia | undefined) => void,
+): void {
+  const [agent, [, dialled]] = [record.legs[otherLeg(leg)], party.legs];
+  const otherwise = describe.bind(undefined, parts, party, agent.sdpSent, use);
+  if (!record.media || !parts.relays.isUsable(record.media.target, relayOf(record.media))) {
+    otherwise();
+    return;
+  }
+  const exchange: Description[] = [
+    { from: otherLeg(leg), role: 'offer', sdp: agent.sdpOriginal, reopening: dialled.localTag },
+    { from: leg, role: 'answer', sdp },
+  ];
+  const joined: DialogRecord = { ...record, legs: leg === 0 ? [dialled, agent] : [agent, dialled] };
+  parts.media.commands.describe(joined, relayOf(record.media), exchange, ([forParty, forAgent] = []) => {
+    if (forParty === undefined || forAgent === undefined) otherwise();
+    else
+      use({
+        sdp: forAgent,
+        isLost: false,
+        forParty: flat(nextDescription(asOffer(forParty), dialled.sdpSent)),
+      });
+  });
 }

@@ -1,4 +1,9 @@
-import type { ListenerConfig, TargetConfig } from '../../../schema/config/proxy-config.ts';
+import {
+  type ListenerConfig,
+  type RouteConfig,
+  type TargetConfig,
+} from '../../../schema/config/proxy-config.ts';
+import { listenersByTarget } from '../../../schema/routing/called-targets.ts';
 import { transportsWithContact } from '../contact-transports.ts';
 
 /** The settings of a listener that decide which Contact its endpoints get. */
@@ -22,6 +27,29 @@ export function registerWarnings(
   if (register?.contact !== 'Listener') return [];
   if (listeners.some((each) => each.name === register.via && each.contact !== undefined)) return [];
   return [`target ${name}: register.contact has no effect, because listener ${register.via} has no contact`];
+}
+
+interface FirstOnlyRouting {
+  readonly listeners: readonly ListenerContact[];
+  readonly routes: readonly RouteConfig[];
+  readonly targets: readonly Pick<TargetConfig, 'addresses' | 'contact' | 'endpoints' | 'name'>[];
+}
+
+/** One line for each target with `endpoints.offers: FirstOnly` whose servers get the address of a pod as their Contact. */
+export function firstOnlyWarnings({ listeners, routes, targets }: FirstOnlyRouting): string[] {
+  return targets.flatMap(({ addresses, contact, endpoints, name }) => {
+    if (endpoints?.offers !== 'FirstOnly' || contact !== undefined) return [];
+    const senders = listenersByTarget({ routes, targets }).get(name);
+    const lacksContact = (listener: ListenerContact): boolean =>
+      listener.contact === undefined ||
+      addresses.some(({ transport }) => !transportsWithContact(listener).includes(transport));
+    const lacking = listeners.filter(
+      (listener) => (senders?.has(listener.name) ?? true) && lacksContact(listener),
+    );
+    const [first] = lacking;
+    if (!first || (!senders && lacking.length < listeners.length)) return [];
+    return `target ${name} has endpoints.offers: FirstOnly, but its servers get a re-INVITE after each failover and drain: give listener ${first.name} a contact that outlives pods, for the transport of these servers`;
+  });
 }
 
 function unusedSetting({ contact, contactTransports, transports }: ListenerContact): string | undefined {

@@ -2,14 +2,22 @@ import { printable } from '../../../common/printable.ts';
 import { unknownPlaceholders } from '../../../dialog/rewriting/placeholders.ts';
 import type { ListenerConfig, RouteConfig, TargetConfig } from '../../../schema/config/proxy-config.ts';
 import { blockedRewrites } from './blocked-rewrites.ts';
-import { contactWarnings, registerWarnings, type ListenerContact } from './contact-warnings.ts';
+import {
+  contactWarnings,
+  firstOnlyWarnings,
+  registerWarnings,
+  type ListenerContact,
+} from './contact-warnings.ts';
 import { sourceWarnings } from './source-warnings.ts';
 
 /** What a config file and a SipCluster have in common. */
 interface Routing {
   readonly listeners: readonly (Pick<ListenerConfig, 'sources'> & ListenerContact)[];
   readonly routes: readonly RouteConfig[];
-  readonly targets: readonly Pick<TargetConfig, 'name' | 'register' | 'rewrite' | 'sources'>[];
+  readonly targets: readonly Pick<
+    TargetConfig,
+    'addresses' | 'contact' | 'endpoints' | 'name' | 'register' | 'rewrite' | 'sources'
+  >[];
 }
 
 /** One line for each valid setting that probably treats calls otherwise than its author expects. */
@@ -17,6 +25,7 @@ export function routingWarnings({ listeners, routes, targets }: Routing): string
   return [
     ...listeners.flatMap(contactWarnings),
     ...targets.flatMap((target) => registerWarnings(target, listeners)),
+    ...firstOnlyWarnings({ listeners, routes, targets }),
     ...sourceWarnings({ listeners, routes, targets }),
     ...blockedRewrites(routes, targets),
     ...routes.flatMap(({ rewrite }, index) => placeholderWarnings(rewrite, `routes[${index}]`)),

@@ -101,7 +101,9 @@ export class Liveness {
    */
   mayAsk({ phase, record, slot }: Call, leg: LegIndex): boolean {
     if (phase.name !== 'up' || record.subscription || slot.offers?.isDue(leg)) return false;
-    return !hasReferrerLeft(record, leg) && this.#parts.mesh.mayAct(record.shard);
+    return (
+      !record.legs[leg].firstOnly && !hasReferrerLeft(record, leg) && this.#parts.mesh.mayAct(record.shard)
+    );
   }
 
   /**

@@ -85,7 +85,8 @@ export class PickUpCheck {
   ask(question: PickUpQuestion): void {
     this.cancel((isInTime) => {
       if (!this.callee.isOpen) return;
-      if (isInTime && this.callee.mayHaveDialog) this.#ask(question);
+      // An agent takes no re-INVITE, so it is called again.
+      if (isInTime && this.callee.mayHaveDialog && !this.record.legs[1].firstOnly) this.#ask(question);
       else question.missed(isInTime);
     });
   }

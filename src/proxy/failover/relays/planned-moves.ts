@@ -1,4 +1,5 @@
 import { groupBy } from '../../../common/group-by.ts';
+import { hasAgent } from '../../../dialog/first-only/agent-legs.ts';
 import type { MediaSession } from '../../../dialog/record/record.ts';
 import { relayOf, type RelayAddress } from '../../../dialog/record/relay-address.ts';
 import type { Call } from '../../calls/call.ts';
@@ -67,7 +68,7 @@ export class PlannedMoves {
   }
 
   mayBegin(call: Call): boolean {
-    return !this.#moving.has(call) && this.#parts.switches.mayBegin(call);
+    return !hasAgent(call.record) && !this.#moving.has(call) && this.#parts.switches.mayBegin(call);
   }
 
   /** Begins the moves that the brake allows among these calls, which are due. Returns whether another round should follow soon. */
@@ -120,6 +121,8 @@ export class PlannedMoves {
     const { siteReach, relays, runtime } = this.#parts;
     const { record, slot } = call;
     const { media } = record;
+    if (hasAgent(record))
+      return { kind: 'hold', why: 'their server has offers: FirstOnly, and takes no re-INVITE' };
     if (!media || slot.isPaused(PAUSE, runtime.monotonicMs()))
       return { kind: 'hold', why: this.#failures.get(call) ?? '' };
     const others = relays

@@ -1,3 +1,4 @@
+import { keepsSession } from '../../../dialog/first-only/agent-legs.ts';
 import { descriptionFor } from '../../../dialog/sdp/continued-session.ts';
 import { hasReferrerLeft } from '../../../dialog/record/either-leg.ts';
 import { emptyRehomeResult } from '../../../dialog/record/empty-record.ts';
@@ -121,8 +122,10 @@ export class RelaySwitches {
       const [caller, callee] = changed.legs;
       for (const leg of changed.legs) leg.sdpOriginal ||= leg.sdpReceived;
       const known = [caller.sdpSent, callee.sdpSent];
-      caller.sdpSent = callee.sdpReceived = descriptionFor(record, 0, asOffer(forCaller));
-      callee.sdpSent = caller.sdpReceived = descriptionFor(record, 1, asOffer(forCallee));
+      if (!keepsSession(caller, forCaller))
+        caller.sdpSent = callee.sdpReceived = descriptionFor(record, 0, asOffer(forCaller));
+      if (!keepsSession(callee, forCallee))
+        callee.sdpSent = caller.sdpReceived = descriptionFor(record, 1, asOffer(forCallee));
       for (const leg of legs) changed.legs[leg].isOfferDue ||= changed.legs[leg].sdpSent !== known[leg];
       changed.media = relays.sessionAt(target, relay);
       // An endpoint that has refused a move has nothing left to accept after the return.

@@ -20,6 +20,10 @@ export interface Description {
   readonly keepsKeys?: boolean;
   /** The endpoints have had other SRTP keys meanwhile, and count rollovers from 0 again, so they need streams that they do not know. */
   readonly restartsStreams?: boolean;
+  /** With an offer: the codecs that the relay adds, and transcodes if they are chosen. */
+  readonly transcodes?: readonly string[];
+  /** With an offer: the codecs that the relay accepts, but does not offer to the other endpoint. */
+  readonly masks?: readonly string[];
 }
 
 /** One endpoint of a call, and how it reaches the relay. */
@@ -36,8 +40,10 @@ export interface RelaySide {
   readonly external: string | undefined;
   /** `endpoints.mediaFlags` of its target. */
   readonly flags?: readonly string[] | undefined;
-  /** Its target has `dtmf: RFC4733`. */
+  /** It gets keys that come by INFO in RTP. */
   readonly needsEvents?: boolean;
+  /** It takes no further offer, so it needs the relay's address even while the other endpoint has named none. */
+  readonly isFirstOnly?: boolean;
 }
 
 /** A call at one relay. */
@@ -47,7 +53,7 @@ export interface RelaySession {
   readonly sides: readonly [RelaySide, RelaySide];
   /** `mediaRelays.flags`. */
   readonly flags: readonly string[];
-  /** The callee has been replaced, and the caller is to keep the ports that it knows. */
+  /** An endpoint is to keep the ports and keys that it knows, because the other one has been replaced, or it takes no further offer. */
   readonly isContinued: boolean;
 }
 
@@ -60,13 +66,16 @@ export interface RelayFailure {
 
 export const NO_ANSWER: RelayFailure = { kind: 'failed', reason: 'no answer' };
 
+/** What a relay can play to an endpoint. */
+export type Sound = 'ringing' | 'silence';
+
 /** What a relay can add to the audio of a call. */
 export interface RelaySounds {
   /** `settled` gets the number of packets that have come from an endpoint; 0 if the relay does not say. */
   count(session: RelaySession, from: LegIndex, settled: (packets: number) => void): void;
   /** Adds a key to the audio that comes from one endpoint. */
   play(session: RelaySession, from: LegIndex, key: KeyPress, settled: (isPlayed: boolean) => void): void;
-  ring(session: RelaySession, to: LegIndex): void;
+  ring(session: RelaySession, to: LegIndex, sound: Sound): void;
 }
 
 /** A kind of media relay. Each method calls its callback once. */

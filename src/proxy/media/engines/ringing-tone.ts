@@ -15,6 +15,9 @@ export const RINGING_TONE: string = wavOf(
   ).toString('latin1'),
 );
 
+/** A fifth of a second of silence. It is short because the relay does not mix it with audio that begins meanwhile. */
+export const SHORT_SILENCE: string = wavOf(String.fromCharCode(SILENCE).repeat(RATE / 5));
+
 function wavOf(samples: string): string {
   const [pcm, channels, bytesPerSample] = [1, 1, 1];
   const format = [

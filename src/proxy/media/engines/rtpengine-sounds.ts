@@ -2,8 +2,8 @@ import type { LegIndex } from '../../../dialog/record/record.ts';
 import type { KeyPress } from '../../../sip/index.ts';
 import { NG, type NgCommand } from './ng-protocol.ts';
 import type { RelayChannel } from './relay-channel.ts';
-import { TAGS, type RelaySession, type RelaySounds } from './relay-engine.ts';
-import { RINGING_TONE } from './ringing-tone.ts';
+import { TAGS, type RelaySession, type RelaySounds, type Sound } from './relay-engine.ts';
+import { RINGING_TONE, SHORT_SILENCE } from './ringing-tone.ts';
 
 /** Has rtpengine play keys and tones. */
 export class RtpengineSounds implements RelaySounds {
@@ -37,12 +37,12 @@ export class RtpengineSounds implements RelaySounds {
     });
   }
 
-  ring({ id, relay }: RelaySession, to: LegIndex): void {
+  ring({ id, relay }: RelaySession, to: LegIndex, sound: Sound): void {
     const command: NgCommand = {
       command: 'play media',
       'call-id': id,
       'from-tag': TAGS[to],
-      blob: RINGING_TONE,
+      blob: sound === 'ringing' ? RINGING_TONE : SHORT_SILENCE,
     };
     this.#channel.ask(relay, NG, command, () => undefined);
   }

@@ -163,10 +163,17 @@ function keyFlags({ sides }: RelaySession, { from, restartsStreams, role, sdp }:
   return lacksEvents ? [INJECTING, 'codec-transcode-telephone-event'] : [INJECTING];
 }
 
+function codecFlags({ masks = [], transcodes = [] }: Description): string[] {
+  return [
+    ...masks.map((codec) => `codec-mask-${codec}`),
+    ...transcodes.map((codec) => `codec-transcode-${codec}`),
+  ];
+}
+
 function commandFor(session: RelaySession, description: Description): NgCommand {
   const { from, role, sdp } = description;
   const { id, isContinued, sides } = session;
-  const flags = configuredFlags(session, description);
+  const flags = [...configuredFlags(session, description), ...codecFlags(description)];
   const to = otherLeg(from);
   const { external, media } = sides[to];
   return {
@@ -175,7 +182,7 @@ function commandFor(session: RelaySession, description: Description): NgCommand 
     'from-tag': TAGS[role === 'offer' ? from : to],
     ...(role === 'offer' ? offerArguments(sides[from], sides[to]) : { 'to-tag': TAGS[from] }),
     ICE: media === 'WebRTC' ? 'force' : 'remove',
-    replace: ['origin'],
+    replace: sides[to].isFirstOnly === true ? ['origin', 'zero-address'] : ['origin'],
     ...(external !== undefined && { 'media-address': external }),
     flags: [LEARNING, ...(isContinued ? [SAME_PORTS] : []), ...keyFlags(session, description), ...flags],
     sdp: forRelay(sides[from].media, sdp),

@@ -7,6 +7,7 @@ export const SAFETY: readonly Rule[] = [
   'no call has two bills that do not say so',
   'no request reaches another account',
   'no call ends on the word of a third party',
+  'a server with FirstOnly gets nothing else',
 ];
 
 /** Nor may any load break these, if nothing else fails. */

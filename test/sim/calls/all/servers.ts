@@ -2,6 +2,7 @@ import { LOGIN } from '../endpoints/login.ts';
 import type { PhoneDialog } from '../endpoints/phone-dialog.ts';
 import type { Phones } from '../endpoints/phones.ts';
 import { Agent, STATE, type AgentPlan } from '../servers/agent.ts';
+import { beyondFirstOffer } from '../servers/first-only.ts';
 import { DESK, CHEAP_CARRIER, habitsOf, serversOf, settingsOf, TIMEOUTS } from './setup.ts';
 import type { Stage } from './stage.ts';
 import { referToDesk } from '../servers/referral.ts';
@@ -23,12 +24,13 @@ export class Servers {
       scenario,
     } = stage;
     this.#stage = stage;
+    // The Contact of a site does not outlive a move to another site.
+    const contacts = scenario.traits.has('sites') ? new Set<string>() : stage.contacts;
     this.agents = serversOf(scenario).map(({ address, site }) => {
-      const agent: Agent = new Agent(
-        sip.surroundings(address),
-        (call) => this.#planOf(call, agent),
-        habitsOf(scenario, address),
-      );
+      const agent: Agent = new Agent(sip.surroundings(address), (call) => this.#planOf(call, agent), {
+        ...habitsOf(scenario, address),
+        ...(scenario.traits.has('firstOnly') && { refuses: beyondFirstOffer(contacts) }),
+      });
       sip.connect(address, agent, site);
       return agent;
     });

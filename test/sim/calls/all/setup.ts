@@ -26,6 +26,8 @@ export const CALLING = { written: '<sip:2345678@caller.test>', sent: '<sip:+4930
 export const CHEAP_CARRIER = '198.51.100.20:5060';
 /** Where people take the calls that servers transfer. */
 export const DESK = '198.51.100.50:5060';
+const FIRST_ONLY_HABITS = { usesPrack: false, offersLate: false, usesTimer: false, hasNoTimer: true };
+
 const SHARED_MEDIA = '10.0.9.100';
 
 /** The sites with pods; [''] without sites. */
@@ -72,7 +74,12 @@ export function settingsOf(scenario: Scenario, drained = ''): Record<string, unk
         .map((each) => ({ ...each, ...(traits.has('relays') && { media: 'relays' }) })),
       ...routesOfServers(scenario, route.via),
       calls,
-      { ...route, to: 'pbx', match: { methods: ['REGISTER'], requestUri: 'callee.test' } },
+      {
+        ...route,
+        to: 'pbx',
+        match: { methods: ['REGISTER'], requestUri: 'callee.test' },
+        ...(traits.has('firstOnly') && { media: 'relays' }),
+      },
     ],
     targets: [...targetsOf(scenario, drained), ...targetsOfServers(scenario), ...peers.map(targetOf)],
     ...(traits.has('keepAlive') && { calls: { keepAlive: {} } }),
@@ -122,6 +129,7 @@ function targetsOf(scenario: Scenario, drained: string): object[] {
     }),
     ...(traits.has('replacement') && { whenServerLost: 'Replace', whenServerDrains: 'Replace' }),
     ...(traits.has('transfers') && { transfers: 'Handle' }),
+    ...(traits.has('firstOnly') && { endpoints: { offers: 'FirstOnly' } }),
   };
   const relays = {
     name: 'relays',
@@ -148,6 +156,7 @@ export function habitsOf({ traits }: Scenario, address: string): Omit<Habits, 'f
     offersLate: traits.has('lateOffers'),
     usesTimer: traits.has('timers'),
     ...(isServer && traits.has('challenges') && { screen: challengesAt(address) }),
+    ...(traits.has('firstOnly') && (isServer ? FIRST_ONLY_HABITS : { requiresPrack: traits.has('prack') })),
   };
 }
 

@@ -64,6 +64,7 @@ export class OutgoingCall {
     const fields = [...(this.#plan.fields ?? []), ...credentials];
     const supported = [habits.usesPrack && '100rel', habits.usesTimer && 'timer'].filter(Boolean);
     if (supported.length > 0) fields.push(['Supported', supported.join(', ')]);
+    if (habits.requiresPrack) fields.push(['Require', '100rel']);
     if (habits.usesTimer) fields.push(['Session-Expires', String(SESSION_SECONDS)]);
     const sdp = habits.offersLate ? '' : habits.sessionOf(tagIn(this.#local)).offer('sendrecv');
     this.#state = 'calling';

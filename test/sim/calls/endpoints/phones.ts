@@ -1,4 +1,5 @@
 import {
+  CANNOT_TAKE,
   contactOf,
   PhoneDialog,
   PLAIN_HABITS,
@@ -43,6 +44,8 @@ export class Phones {
   readonly #registering = new Set<string>();
   /** The early dialogs whose reliable 1xx has no PRACK yet, by tag. */
   readonly #awaitingPrack = new Set<string>();
+  /** The messages with a description, by Call-ID, for the habit `refuses`. */
+  readonly #described = new Map<string, SipText[]>();
   #serial = 0;
 
   /** `name` begins all tags and branches. */
@@ -113,7 +116,31 @@ export class Phones {
   }
 
   receive(message: SipText, from: string): void {
-    if (!this.#parts.transactions.receive(message, from)) return;
+    const flaw = this.#flawOf(message);
+    if (this.#parts.transactions.receive(message, from) && flaw === undefined) this.#take(message, from);
+    if (flaw === undefined) return;
+    const fields: Field[] = [[CANNOT_TAKE, flaw]];
+    if (message.isRequest && message.method !== 'ACK')
+      this.#parts.transactions.respond(
+        message,
+        writeResponse(message, 488, { toTag: this.#parts.newId(), fields }),
+        from,
+      );
+    for (const dialog of this.liveDialogs)
+      if (dialog.state.callId === message.callId) dialog.hangUpWith(fields);
+  }
+
+  /** Probes and REGISTERs belong to no call, and a retransmission has been judged before. */
+  #flawOf(message: SipText): string | undefined {
+    const { refuses } = this.#parts.habits;
+    if (!refuses || (message.toTag === '' && message.method !== 'INVITE')) return undefined;
+    const earlier = this.#described.get(message.callId) ?? [];
+    if (earlier.some(({ branch }) => branch === message.branch)) return undefined;
+    if (message.body !== '') this.#described.set(message.callId, [...earlier, message]);
+    return refuses(message, earlier);
+  }
+
+  #take(message: SipText, from: string): void {
     const dialog = this.dialogOf(message);
     if (message.method === 'CANCEL') this.#cancelled(message, from);
     else if (this.#isNewCall(message)) this.#ring(message, from);

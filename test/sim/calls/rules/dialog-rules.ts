@@ -1,5 +1,5 @@
 import { loginFor } from '../endpoints/login.ts';
-import { GAVE_UP } from '../endpoints/phone-dialog.ts';
+import { CANNOT_TAKE, GAVE_UP } from '../endpoints/phone-dialog.ts';
 import { EXPIRED } from '../endpoints/session-timer.ts';
 import { STATE } from '../servers/agent.ts';
 import {
@@ -32,6 +32,7 @@ export const DIALOG_RULES = {
   'a session is refreshed in time': expiries,
   'an end is told a media port of another end': strayPorts,
   'a stranger gets nothing': strays,
+  'a server with FirstOnly gets nothing else': beyondFirstOffer,
 } as const;
 
 function* reusedCSeqs({ received }: History): Generator<Finding> {
@@ -107,8 +108,10 @@ function* unanswered(history: History): Generator<Finding> {
   }
 }
 
-/** The other end has said that it does not support the method. */
-function isUnsupported({ sent }: History, { message: { method, status } }: WireEntry): boolean {
+/** The other end has said that it does not support the method, or has FirstOnly and so takes no REFER. */
+function isUnsupported(history: History, { message: { method, status } }: WireEntry): boolean {
+  const { ends, sent } = history;
+  if (status === 405 && method === 'REFER' && ends.some((end) => history.isOfAgent(end))) return true;
   return status === 405 && sent.some(({ message }) => message.status === 405 && message.method === method);
 }
 
@@ -184,6 +187,7 @@ function* misdelivered(history: History): Generator<Finding> {
     const final = finalTo(entry, received);
     if (done > 1) yield [entry, `was carried out ${done} times`];
     if (done > 0 || !final?.message.isSuccess || isRequest(entry, 'BYE') || isForPod(entry)) continue;
+    if (!history.isOfAgent(entry) && history.ends.some((end) => history.isOfAgent(end))) continue;
     if (!history.isBetweenServers(entry.atMs, final.atMs)) yield [entry, 'did not reach the other end'];
   }
 }
@@ -239,9 +243,10 @@ function* expiries({ hangUps: [bye] }: History): Generator<Finding> {
   if (bye?.message.get('Reason') === EXPIRED) yield [bye, 'ended a session that had expired'];
 }
 
-/** The simulated relays keep the ports. */
-function* strayPorts({ received, sent }: History): Generator<Finding> {
-  for (const entry of once(received.filter((each) => portOf(each) !== undefined)))
+/** The simulated relays keep the ports, except that of an offer which the pod has made for a server with FirstOnly. */
+function* strayPorts(history: History): Generator<Finding> {
+  const { received, sent } = history;
+  for (const entry of once(received.filter((each) => portOf(each) !== undefined && !history.isOfAgent(each))))
     if (!sent.some((each) => each.endpoint !== entry.endpoint && portOf(each) === portOf(entry)))
       yield [entry, `has the media port ${portOf(entry)}`];
 }
@@ -249,4 +254,9 @@ function* strayPorts({ received, sent }: History): Generator<Finding> {
 function* strays({ call, seen }: History): Generator<Finding> {
   for (const entry of once(seen.strays))
     if (entry.message.call === call) yield [entry, 'reached another site'];
+}
+
+function* beyondFirstOffer({ sent }: History): Generator<Finding> {
+  const entry = sent.find(({ message }) => message.get(CANNOT_TAKE) !== '');
+  if (entry) yield [entry, `followed ${entry.message.get(CANNOT_TAKE)}`];
 }

@@ -79,9 +79,11 @@ function* strayMedia(history: History): Generator<Finding> {
   const wanted = live.map((end) => lastDescription(end, sent)).reverse();
   const hosts = told.map(hostOf);
   const isRelayed = hosts[0] === hosts[1] && seen.relays.includes(hosts[0]);
-  const isSame = (partOf: typeof portOf): boolean =>
-    told.every((entry, index) => partOf(entry) === partOf(wanted[index]));
-  if (!(isRelayed || isSame(hostOf)) || !isSame(portOf))
+  const isDirect = told.every((entry, index) => hostOf(entry) === hostOf(wanted[index]));
+  const hasPorts = told.every(
+    (entry, index) => portOf(entry) === portOf(wanted[index]) || history.isOfAgent(live[index]),
+  );
+  if (!(isRelayed || isDirect) || !hasPorts)
     yield [
       live[0],
       `is a call whose media goes to ${told.map((entry) => `${hostOf(entry)}:${portOf(entry)}`).join(' and ')}`,

@@ -65,6 +65,8 @@ export interface Observations {
   readonly epochMs: number;
   /** What the rules of the route make of a caller's P-Asserted-Identity. */
   readonly identity?: string;
+  /** The servers with `offers: FirstOnly`. */
+  readonly firstOnly?: readonly string[];
   /** Those of the route. */
   readonly timeouts?: { readonly ringingMs: number; readonly answerMs: number };
   /** When the processes of each server have died. */
@@ -207,6 +209,11 @@ export class History {
 
   isInCall(entry: WireEntry): boolean {
     return this.ends.some((end) => isSameDialog(end, entry));
+  }
+
+  /** Whether this is a message of a server that takes only its first offer. */
+  isOfAgent({ endpoint }: WireEntry): boolean {
+    return this.seen.firstOnly?.includes(endpoint) === true;
   }
 
   isCaller({ endpoint }: WireEntry): boolean {

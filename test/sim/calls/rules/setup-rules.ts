@@ -144,7 +144,10 @@ function* lateRings({ answer, rings }: History): Generator<Finding> {
   for (const ring of rings) if (answer && ring.atMs > answer.atMs) yield [ring, 'came after the answer'];
 }
 
-/** An answer may cross the pod's turn to the next server, after a timeout or for want of any response. */
+/**
+ * An answer may cross the pod's turn to the next server, after a timeout or for want of any response. Only a re-INVITE
+ * could recover an answer that a dead pod has missed, so a server with FirstOnly is called again.
+ */
 function* ringsAfterPickUp(history: History): Generator<Finding> {
   const { rings, sent } = history;
   const hasPickedUp = (earlier: WireEntry, ring: WireEntry): boolean => {
@@ -154,7 +157,8 @@ function* ringsAfterPickUp(history: History): Generator<Finding> {
     return ring.endpoint === earlier.endpoint || ring.pod !== earlier.pod;
   };
   for (const [index, ring] of rings.entries())
-    if (index > 0 && hasPickedUp(rings[index - 1], ring)) yield [ring, 'came after the callee had picked up'];
+    if (index > 0 && hasPickedUp(rings[index - 1], ring) && !history.isOfAgent(rings[index - 1]))
+      yield [ring, 'came after the callee had picked up'];
 }
 
 /** Within seconds, the caller has that answer, or the dialog is over. */

@@ -9,6 +9,8 @@ export class SimRelay {
   readonly offerers: Map<string, string> = new Map();
   /** The profile of the last offer in each session, which its answer gets. */
   readonly #profiles = new Map<string, string>();
+  /** The sessions whose callee has been offered a port for a caller without an offer. It keeps that port. */
+  readonly #assumed = new Set<string>();
   /** The offers and answers that it has got. */
   descriptions = 0;
   isRunning = true;
@@ -31,7 +33,12 @@ export class SimRelay {
     if (command === 'delete') this.sessions.delete(id);
     if (sdp !== '') this.descriptions++;
     const profile = rest['transport-protocol'] ?? this.#profiles.get(id);
-    const converted = sdp.replace(/(?<=^m=audio \S+ )\S+/m, profile);
+    if (sdp.includes('m=audio 9 ')) this.#assumed.add(id);
+    const isLatched = this.#assumed.has(id) && rest['replace']?.includes('zero-address');
+    const converted = sdp.replace(
+      /(?<=^m=audio )(\S+) \S+/m,
+      (_, port) => `${isLatched ? 9 : port} ${profile}`,
+    );
     return encode({ result: 'ok', sdp: converted.replace(/^c=.*/m, `c=IN IP4 ${this.mediaAddress}`) });
   }
 }

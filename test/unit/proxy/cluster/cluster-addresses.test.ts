@@ -63,7 +63,7 @@ test('a pod sends its addresses before it forwards a new call', () => {
   pod.mesh.lose(SHARD, 'b');
   pod.receive(requestText('INVITE', 'sip:bob@203.0.113.1'));
   expect(pod.mesh.sent.map(({ message }) => message)).toEqual([
-    { kind: 'addresses', addresses: ['203.0.113.1:5060', '10.0.0.1:5060'], others: [], level: 6 },
+    { kind: 'addresses', addresses: ['203.0.113.1:5060', '10.0.0.1:5060'], others: [], level: 7 },
     expect.objectContaining({ kind: 'handle' }),
   ]);
 });

@@ -1,0 +1,76 @@
+// The last change to a message in a call with an agent. The agent sees no hold, PRACK or session timer, and the other
+// endpoint sees the pod's support for them.
+
+import {
+  audioStreamOf,
+  H,
+  MessageEdit,
+  parseMessage,
+  sdpOf,
+  SipMessage,
+  withDescription,
+  type HeaderId,
+} from '../../sip/index.ts';
+import type { DialogRecord, Leg, LegIndex } from '../record/record.ts';
+import { mayNegotiate } from '../sdp/description-role.ts';
+import { hasAgent } from './agent-legs.ts';
+import { directionIn, withDirection, withOnlyCodec, withStreamsOf } from './streams.ts';
+
+/** The methods that the pod answers in an agent's place. */
+export const ANSWERED_METHODS: readonly string[] = ['OPTIONS', 'PRACK', 'UPDATE', 'INFO'];
+
+/** A finished message for the endpoint of leg `to`, adapted if the call has an agent. */
+export function adaptMessage(record: DialogRecord, to: LegIndex, text: string): string {
+  if (!hasAgent(record)) return text;
+  const message = parseMessage(text);
+  if (!(message instanceof SipMessage) || !mayNegotiate(message) || message.method === 'ACK') return text;
+  return record.legs[to].firstOnly ? forAgent(record.legs[to], message) : forOtherEndpoint(record, message);
+}
+
+/** Whether a header of a message lists an option tag. */
+export function lists(message: SipMessage, header: HeaderId, tag: string): boolean {
+  return message.list(header).some((each) => each.toLowerCase() === tag);
+}
+
+function forAgent(leg: Leg, given: SipMessage): string {
+  const sdp = sdpOf(given);
+  const message = sdp === '' ? given : withDescription(given, shownTo(leg, sdp, given));
+  const edit = new MessageEdit(message).remove(H.RSeq).remove(H.SessionExpires).remove(H.MinSE);
+  for (const header of [H.Require, H.Supported])
+    setList(edit, header, without(message, header, '100rel', 'timer'));
+  // The answer may have come in a reliable provisional response only.
+  if (message.body === '' && message.method === 'INVITE' && message.status >= 200)
+    edit.body('application/sdp', shownTo(leg, leg.sdpSent, message));
+  return edit.toString();
+}
+
+/**
+ * A description without the other endpoint's hold, whose end the agent would never learn. An answer has only one codec,
+ * so that the pod knows which one the agent sends.
+ */
+function shownTo({ sdpOriginal }: Leg, sdp: string, { isRequest }: SipMessage): string {
+  const { receives, sends } = directionIn(sdpOriginal);
+  const mirrored = withDirection(sdp, { sends: receives, receives: sends });
+  if (isRequest || sdpOriginal === '' || sdp === '') return mirrored;
+  return withOnlyCodec(withStreamsOf(mirrored, sdpOriginal), audioStreamOf(sdp).codecs[0] ?? '');
+}
+
+function forOtherEndpoint({ state }: DialogRecord, message: SipMessage): string {
+  const edit = new MessageEdit(message);
+  // The pod sends PRACKs only for the first INVITE, and only if they need no answer.
+  const isFirst = state === 'early' && message.isRequest && message.toTag === '' && sdpOf(message) !== '';
+  const supported = without(message, H.Supported, '100rel', 'timer');
+  setList(edit, H.Supported, [...supported, ...(isFirst ? ['100rel'] : []), 'timer']);
+  if (message.isRequest) setList(edit, H.Require, without(message, H.Require, '100rel'));
+  if (message.has(H.Allow))
+    setList(edit, H.Allow, [...new Set([...message.list(H.Allow), ...ANSWERED_METHODS])]);
+  return edit.toString();
+}
+
+function without(message: SipMessage, header: HeaderId, ...tags: string[]): string[] {
+  return message.list(header).filter((tag) => !tags.includes(tag.toLowerCase()));
+}
+
+function setList(edit: MessageEdit, header: HeaderId, values: readonly string[]): void {
+  edit.setAll(header, values.length === 0 ? [] : [values.join(', ')]);
+}

@@ -1,0 +1,122 @@
+// Adapts the descriptions of a call with an agent on their way through the media relay. The relay keeps the agent's
+// session as it is, and the other endpoint gets what an agent that takes every offer would have written.
+
+import { agreedCodec, asAnswer, asOffer, audioStreamOf, parseStreams } from '../../sip/index.ts';
+import { otherLeg, type DialogRecord, type LegIndex } from '../record/record.ts';
+import type { DescriptionRole } from '../sdp/description-role.ts';
+import { isAssumed } from './assumed-offer.ts';
+import {
+  directionIn,
+  typeOf,
+  withDirection,
+  withEventsOf,
+  withOnlyCodec,
+  withoutUnofferedEvents,
+  withStreamsOf,
+  withSuitesOf,
+} from './streams.ts';
+
+/** Payload types below this number have a fixed meaning (RFC 3551 §6). */
+const FIRST_UNASSIGNED = 35;
+
+interface Given {
+  readonly from: LegIndex;
+  readonly role: DescriptionRole;
+  readonly sdp: string;
+  readonly offer?: string | undefined;
+}
+
+/** A description as the relay gets it, with the codecs that the relay is to transcode to and from. */
+interface Step {
+  readonly role: DescriptionRole;
+  readonly sdp: string;
+  readonly transcodes: readonly string[];
+  readonly masks?: readonly string[];
+}
+
+/** What the relay gets for one description, and how its last reply becomes the description for the other endpoint. */
+export interface Adapted {
+  readonly steps: readonly Step[];
+  finish(relayed: string): string;
+}
+
+/** Adapts a description of either endpoint. `relayedOffer` is the relay's version of the offer that it answers; '' if unknown. */
+export function adaptDescription(record: DialogRecord, given: Given, relayedOffer: string): Adapted {
+  const { from, role, sdp } = given;
+  if (!record.legs[from].firstOnly) return ofOtherEndpoint(record, given);
+  const own = sdp === record.legs[from].sdpOriginal ? sessionOf(record, from) : sdp;
+  const other = record.legs[otherLeg(from)];
+  const offer = given.offer ?? other.sdpOriginal;
+  if (role === 'offer') return offerOfAgent(withLaterStreams(own, other.sdpSent), other.sdpSent);
+  const answer = answerOfAgent(withSuitesOf(own, relayedOffer), offer);
+  if (!isAssumed(offer)) return answer;
+  const late = offerOfAgent(asOffer(withOnlyCodec(own, audioStreamOf(own).codecs[0] ?? '')), offer);
+  return { ...late, steps: [...answer.steps, ...late.steps] };
+}
+
+/** The codec that an agent has agreed on; '' before its first exchange is complete. */
+export function codecOfAgent({ legs }: DialogRecord, leg: LegIndex): string {
+  const [own, sent] = [audioStreamOf(legs[leg].sdpOriginal), audioStreamOf(legs[leg].sdpSent)];
+  return leg === 0 ? agreedCodec(own, sent) : agreedCodec(sent, own);
+}
+
+/** An agent's description with only the codec and the SRTP suite that it uses. */
+function sessionOf(record: DialogRecord, leg: LegIndex): string {
+  const { sdpOriginal, sdpSent } = record.legs[leg];
+  return withSuitesOf(withOnlyCodec(sdpOriginal, codecOfAgent(record, leg)), sdpSent);
+}
+
+/** The relay is told that the other endpoint always sends and has DTMF, or it would play the agent neither silence nor keys. */
+function ofOtherEndpoint(record: DialogRecord, { from, role, sdp }: Given): Adapted {
+  const { sdpOriginal } = record.legs[otherLeg(from)];
+  const direction = directionIn(sdp);
+  const given = withDirection(withEventsOf(sdp, sdpOriginal), { ...direction, sends: true });
+  const transcodes =
+    role === 'offer' ? lackingIn(sdp, [codecOfAgent(record, otherLeg(from))], sdpOriginal) : [];
+  const masks = transcodes.length > 0 ? audioStreamOf(sdp).codecs.map(nameOf) : [];
+  return {
+    steps: [{ role, sdp: given, transcodes, masks }],
+    finish: (relayed) => withDirection(relayed, direction),
+  };
+}
+
+/** The offer keeps the codecs of `known`, which the other endpoint may be using. */
+function offerOfAgent(sdp: string, known: string): Adapted {
+  const transcodes = lackingIn(sdp, audioStreamOf(known).codecs, known);
+  return { steps: [{ role: 'offer', sdp, transcodes }], finish: (relayed) => relayed };
+}
+
+function answerOfAgent(sdp: string, offer: string): Adapted {
+  const [own, offered] = [directionIn(sdp), directionIn(offer)];
+  const sends = own.sends && offered.receives;
+  const given = withDirection(withStreamsOf(asAnswer(sdp, offer), offer), { ...own, sends });
+  return {
+    steps: [{ role: 'answer', sdp: given, transcodes: [] }],
+    finish: (relayed) =>
+      withDirection(withSuitesOf(withoutUnofferedEvents(relayed, offer), offer), {
+        sends,
+        receives: own.receives && offered.sends,
+      }),
+  };
+}
+
+/** An offer repeats the streams that the pod has declined in the agent's place (RFC 3264 §8). */
+function withLaterStreams(sdp: string, known: string): string {
+  return parseStreams(known).streams.length > parseStreams(sdp).streams.length
+    ? withStreamsOf(sdp, known)
+    : sdp;
+}
+
+/**
+ * The names of those codecs of `known` that an offer lacks. Codecs with dynamic payload types are left out, since the
+ * relay would choose other numbers than the endpoint knows.
+ */
+function lackingIn(offer: string, codecs: readonly string[], known: string): string[] {
+  return codecs
+    .filter((codec) => Number(typeOf(known, codec)) < FIRST_UNASSIGNED && typeOf(offer, codec) === undefined)
+    .map(nameOf);
+}
+
+function nameOf(codec: string): string {
+  return codec.replace(/\/.*/, '');
+}

@@ -1,0 +1,126 @@
+import { isAssumed } from '../../../dialog/first-only/assumed-offer.ts';
+import { ANSWERED_METHODS } from '../../../dialog/first-only/messages.ts';
+import { cseqOrder } from '../../../dialog/messages/in-dialog-check.ts';
+import { applyRequest } from '../../../dialog/record/apply.ts';
+import { findOpen } from '../../../dialog/record/open-request.ts';
+import { allows } from '../../../dialog/record/peer-capabilities.ts';
+import { otherLeg, type DialogRecord, type LegIndex } from '../../../dialog/record/record.ts';
+import {
+  buildResponse,
+  H,
+  keyPressIn,
+  sdpOf,
+  withBody,
+  type HeaderLine,
+  type SipMessage,
+} from '../../../sip/index.ts';
+import type { Runtime } from '../../base/runtime.ts';
+import type { Call } from '../../calls/call.ts';
+import type { CallWriter } from '../../calls/call-writer.ts';
+import { noteResult } from '../../calls/liveness/call-signs.ts';
+import type { MeshView } from '../../cluster/mesh-view.ts';
+import type { GatewayPods } from '../../cluster/reach/gateway-pods.ts';
+import type { Transactions } from '../../transactions/transactions.ts';
+import { sourceOf } from '../../transport/flow.ts';
+import type { AgentOffers, RequestToAgent } from './agent-offers.ts';
+import type { AgentSounds } from './agent-sounds.ts';
+import type { ReliableResponses } from './reliable-responses.ts';
+
+const ALLOW: HeaderLine = [H.Allow, ['INVITE', 'ACK', 'CANCEL', 'BYE', ...ANSWERED_METHODS].join(', ')];
+
+export interface AgentRequestsParts {
+  readonly agentOffers: AgentOffers;
+  readonly agentSounds: AgentSounds;
+  readonly gateways: GatewayPods;
+  readonly mesh: MeshView;
+  readonly reliableResponses: ReliableResponses;
+  readonly runtime: Runtime;
+  readonly transactions: Transactions;
+  readonly writer: CallWriter;
+}
+
+/** Decides which requests inside a dialog reach an agent, and answers the others. */
+export class AgentRequests {
+  readonly #parts: AgentRequestsParts;
+
+  constructor(parts: AgentRequestsParts) {
+    this.#parts = parts;
+  }
+
+  /** Answers a request that is meant for an agent; false if the request is to be passed on. */
+  take(received: RequestToAgent): boolean {
+    const { call, from, server } = received;
+    const { request } = server;
+    if (reachesAgent(call.record, from, request)) return false;
+    call.outbox.add(this.#answer.bind(this, received));
+    return true;
+  }
+
+  /** Gives the relay the answer in an ACK for an agent. `use` gets the ACK without it. */
+  translate(call: Call, from: LegIndex, ack: SipMessage, use: (ack: SipMessage) => void): void {
+    const open = findOpen(call.record, from, 'INVITE', ack.cseq);
+    const isDue =
+      open?.acked === false && (open.cseqOut === 0 || isAssumed(call.record.legs[from].sdpOriginal));
+    if (isDue) this.#parts.agentOffers.takeAnswer(call, from, sdpOf(ack));
+    call.outbox.add(use.bind(undefined, withBody(ack, '')));
+  }
+
+  #answer(received: RequestToAgent): void {
+    const { agentOffers, gateways, mesh, reliableResponses, writer } = this.#parts;
+    const { call, from, server } = received;
+    const { request } = server;
+    const isRepeat = cseqOrder(call.record.legs[from], request) === 'repeat';
+    const wasBusy =
+      call.phase.name !== 'ringing' && call.record.open.some((open) => !open.acked && open.answer === '');
+    writer.edit(call, (record) => {
+      const source = sourceOf(server.flow, record.legs[from], mesh);
+      if (!source.isAside) gateways.noteRequest(record.legs[from], server.flow);
+      applyRequest(record, from, request, { ...source, branch: '', cseqOut: 0, vias: request.vias });
+    });
+    if (request.method === 'INVITE' || request.method === 'UPDATE') {
+      agentOffers.answer(received, wasBusy);
+    } else if (request.method === 'PRACK') {
+      agentOffers.answer(received, wasBusy);
+      reliableResponses.acknowledged(call, request);
+    } else {
+      const status = isRepeat && keyPressIn(request) ? 200 : this.#statusFor(received);
+      noteResult(call, otherLeg(from), request, status);
+      const text = buildResponse(request, status, { headers: [ALLOW] });
+      writer.save(call, 'request', () => {
+        this.#parts.transactions.respond(server, status, text);
+        this.#parts.agentSounds.playKeys(call, otherLeg(from));
+      });
+    }
+  }
+
+  #statusFor({ call, from, server: { request } }: RequestToAgent): number {
+    const { agentSounds, runtime } = this.#parts;
+    const key = request.method === 'INFO' ? keyPressIn(request) : undefined;
+    if (key && agentSounds.addKey(call, otherLeg(from), key)) return 200;
+    if (isCheck(request)) return 200;
+    const why = key ? 'too many keys wait for the audio of their sender' : 'the server does not take it';
+    runtime.decisions.aboutCall(
+      call.record,
+      'failed',
+      `refuses ${request.method} in place of the server: ${why}`,
+    );
+    if (key) return 500;
+    return request.method === 'INFO' ? 415 : 405;
+  }
+}
+
+/** Whether an agent gets a request: its BYE, the reports on its own REFER, and methods without an offer or key that its Allow lists. */
+function reachesAgent({ legs, refers }: DialogRecord, from: LegIndex, request: SipMessage): boolean {
+  const { method } = request;
+  if (method === 'BYE' || (method === 'NOTIFY' && refers.some((refer) => refer.from !== from))) return true;
+  const isForPod =
+    method === 'INFO'
+      ? isCheck(request) || keyPressIn(request)
+      : method === 'INVITE' || ANSWERED_METHODS.includes(method);
+  return !isForPod && allows(legs[otherLeg(from)], method);
+}
+
+/** Whether a request only asks whether its dialog exists. */
+function isCheck({ body, method }: SipMessage): boolean {
+  return method === 'OPTIONS' || (method === 'INFO' && body === '');
+}
