@@ -75,9 +75,9 @@ export function renewed(
   return { ...subscription, seconds: granted, untilMs: nowMs + seconds * 1_000 };
 }
 
-/** Whether a subscription has ended without a last NOTIFY. */
-export function isExpired({ untilMs }: Subscription, nowMs: number): boolean {
-  return nowMs >= untilMs + LAST_NOTIFY_MS;
+/** When a subscription counts as ended without a last NOTIFY. */
+export function expiresAtMs({ untilMs }: Subscription): number {
+  return untilMs + LAST_NOTIFY_MS;
 }
 
 /** Header fields by which the pod refreshes a subscription in the subscriber's place. */

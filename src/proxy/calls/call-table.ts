@@ -34,6 +34,7 @@ export class CallTable {
   readonly #exemptCounts = new Tally();
   readonly #events: CallEvents;
   readonly #listeners: ((record: EditableRecord) => void)[] = [];
+  #changed: (call: Call) => void = () => undefined;
   #bytes = 0;
   #copyBytes = 0;
 
@@ -42,6 +43,9 @@ export class CallTable {
     this.#serverCalls = serverCalls;
     this.#events = {
       rejected: this.#reportRejected,
+      changed: (call) => {
+        this.#changed(call);
+      },
       entered: (call, from) => {
         const change = Number(isCounted(call.phase.name)) - Number(isCounted(from));
         if (from === 'ringing' && call.phase.name === 'up') serverCalls.answered(call);
@@ -127,6 +131,11 @@ export class CallTable {
     this.#listeners.push(listener);
   }
 
+  /** Sets the one listener that is called whenever a call is added, changes or is removed. */
+  onChanged(listener: (call: Call) => void): void {
+    this.#changed = listener;
+  }
+
   add(record: EditableRecord, phase: CallPhase): Call {
     this.#runtime.clock.adopt(record);
     const call = new Call(record, phase, this.#events, this.#runtime);
@@ -158,6 +167,7 @@ export class CallTable {
     const [{ callId: callers }, { callId: callees }] = call.record.legs;
     const keys = limitKeysOf(call.record);
     edit(call[EDIT]);
+    call.noteChange();
     const { id, legs } = call.record;
     if ((legs[0].callId === callers && legs[1].callId === callees) || this.#byId.get(id) !== call) return;
     if (isCounted(call.phase.name)) {
@@ -245,6 +255,7 @@ export class CallTable {
   };
 
   #discount(call: Call): void {
+    call.noteChange();
     call.left?.();
     // The callback is dropped, so that remaining references to the call do not keep its INVITE in memory.
     call.left = undefined;

@@ -99,6 +99,7 @@ export class CallWriter {
    * change. The edit must not give the call another endpoint.
    */
   edit<Result>(call: Call, edit: (record: RecordDraft) => Result): Result {
+    call.noteChange();
     return edit(call[EDIT]);
   }
 

@@ -19,6 +19,9 @@ import { OperationSlot } from './operations/operation-slot.ts';
 /** The caller's leg and the callee's. */
 export const BOTH_LEGS: readonly LegIndex[] = [0, 1];
 
+/** The `reviewSecond` of a call that the next round reviews. */
+export const QUEUED = -2;
+
 /** For each leg, its last CSeq in a copy of the record, and the epoch in which that was used (protocol §8). */
 export type CopiedCSeqs = Readonly<Record<LegIndex, { last: number; epoch: number }>>;
 
@@ -34,7 +37,7 @@ export interface ReplicationState {
 export interface KeepAliveState {
   /** The endpoint has sent a message since the last check. Written by {@link Call.noteHeard}. */
   isHeard: boolean;
-  /** When the endpoint was last heard or asked, in ms of the monotonic clock. */
+  /** When the endpoint was last heard or asked, by the wall clock. */
   atMs: number;
   /** An OPTIONS is open. */
   isAsked: boolean;
@@ -71,6 +74,8 @@ export interface CallEvents {
   rejected(call: Call, phase: PhaseName): void;
   /** The call has left the phase `from` for its current one. */
   entered(call: Call, from: PhaseName): void;
+  /** Something has changed that may bring the call's next deadline forward. */
+  changed(call: Call): void;
   /** The record may have changed. The estimated memory of the call, and that of a copy, have grown by this many bytes. */
   resized(call: Call, bytes: number, copyBytes: number): void;
 }
@@ -133,6 +138,8 @@ export class Call implements MediaCall {
   left: (() => void) | undefined;
   /** The transactions of requests within the call. Written by `Transactions`. */
   readonly transactions: TransactionAccount = { bytes: 0 };
+  /** The second of the wall clock in which the call is reviewed next, if not negative. Written by `CallReviews`. */
+  reviewSecond = -1;
   #phase: CallPhase;
   readonly #events: CallEvents;
   #bytes = 0;
@@ -169,7 +176,13 @@ export class Call implements MediaCall {
     if (this.#phase.name === 'ringing')
       for (const dialog of this.#phase.setup.early) this.#bytes += earlyDialogBytes(dialog);
     this.#events.resized(this, this.#bytes - before, this.#copyBytes - copyBefore);
+    this.noteChange();
     this.slot.change?.notify();
+  }
+
+  /** Has the call's deadlines computed again. Changes of the record and the phase do that by themselves. */
+  noteChange(): void {
+    if (this.reviewSecond !== QUEUED) this.#events.changed(this);
   }
 
   get phase(): CallPhase {
@@ -178,7 +191,10 @@ export class Call implements MediaCall {
 
   /** The endpoint of this leg has sent a message. */
   noteHeard(leg: LegIndex): void {
-    if (this.keepAlive) this.keepAlive[leg].isHeard = true;
+    if (this.keepAlive) {
+      this.keepAlive[leg].isHeard = true;
+      this.noteChange();
+    }
     this.slot.change?.notify();
   }
 
@@ -191,6 +207,7 @@ export class Call implements MediaCall {
     }
     this.#phase = phase;
     this.#events.entered(this, from);
+    this.noteChange();
     if (phase.name !== 'up' && phase.name !== 'ending') this.slot.clear();
     else this.slot.change?.notify();
     return true;

@@ -4,7 +4,7 @@ import { promisify } from 'node:util';
 import { expect, test } from '@jest/globals';
 
 /** A commit that raises this says why. `node test/sim/calls/work.ts` shows where the work is. */
-const RECORDED_CALLS_OF_FUNCTIONS = 10_990;
+const RECORDED_CALLS_OF_FUNCTIONS = 11_260;
 /** Small changes need no new record. Several of them add up to one. */
 const MARGIN = 0.02;
 

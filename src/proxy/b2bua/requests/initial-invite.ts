@@ -301,6 +301,7 @@ export class InitialInvite implements SearchUser, Setup {
     if (!ownPracks.acknowledge(this.#call, response)) return;
     if (response.toTag !== '') this.#targets.noteRinging();
     this.#call.measure();
+    this.#parts.ringing.changed(this.#copy);
     this.#parts.media.translate(this.#call, 1, response, (translated) => {
       reliableResponses.send(this.#call, this.#server, translated, (shown) => this.#translate(shown).text);
     });
@@ -308,6 +309,7 @@ export class InitialInvite implements SearchUser, Setup {
 
   #success(response: SipMessage): void {
     const call = this.#call;
+    this.#parts.ringing.changed(this.#copy);
     if (this.#parts.writer.edit(call, (record) => confirmCallee(this.early, record, response)) === 'fork') {
       this.#forks.end(this.#call, response);
       return;
@@ -404,6 +406,7 @@ export class InitialInvite implements SearchUser, Setup {
   /** The call leaves this pod. If it was answered and has ended, its record is enough for what may still come from the callee. */
   #release(): void {
     this.#left();
+    this.#parts.ringing.changed(this.#copy);
     if (this.#call.phase.name === 'ended' && this.#server.tx.state === 'accepted') this.#handOn();
   }
 

@@ -31,6 +31,11 @@ export class CallChecks {
     this.#parts = parts;
   }
 
+  /** When the next check of an answered call is due. */
+  dueMs(call: Call): number {
+    return Math.min(this.#legDueMs(call, 0), this.#legDueMs(call, 1));
+  }
+
   /** Sends the checks of a call that are due. */
   perform(call: Call, nowMs: number): void {
     const { liveness } = this.#parts;
@@ -52,12 +57,13 @@ export class CallChecks {
     const { config, liveness } = this.#parts;
     const { answeredMs, id, legs } = call.record;
     const leg = legs[index];
+    if (leg.firstOnly) return Infinity;
     const spreadMs = parseInt(id.slice(-6), 16) % SPREAD_MS;
     const straysSinceMs = this.#straysSinceMs(call, index);
     // Other proofs do not put this check off, since the endpoint may accept an OPTIONS in any dialog.
     if (straysSinceMs < Infinity)
       return Math.max(straysSinceMs, liveness.lastCheck(leg, 'strayBye').atMs) + REHOMED_MS + spreadMs;
-    if (answeredMs === 0 || config.calls.checkLongCalls === false || config.calls.keepAlive) return Infinity;
+    if (config.calls.checkLongCalls === false || config.calls.keepAlive) return Infinity;
     const sinceMs = Math.max(answeredMs, leg.aliveMs, liveness.lastCheck(leg, 'longCall').atMs);
     return Math.max(sinceMs + LONG_MS, call.addedMs) + spreadMs;
   }

@@ -2,11 +2,12 @@
 // the expiry of subscriptions. It also refreshes legs that need a new connection or gateway, and starts the keep-alive.
 
 import { maxDurationOf } from '../../../dialog/record/billing.ts';
-import type { DialogRecord, LegIndex } from '../../../dialog/record/record.ts';
+import type { DialogRecord, Leg, LegIndex } from '../../../dialog/record/record.ts';
 import { refreshDueAtMs, sessionEndsAtMs } from '../../../dialog/session-timer.ts';
-import { isExpired } from '../../../dialog/record/subscription.ts';
+import { expiresAtMs } from '../../../dialog/record/subscription.ts';
 import type { ProxyConfig } from '../../../schema/config/proxy-config.ts';
 import { formatReason } from '../../../sip/index.ts';
+import type { LiveConfig } from '../../base/live-config.ts';
 import type { Runtime } from '../../base/runtime.ts';
 import type { CallCloser, Ending } from '../ending/call-closer.ts';
 import { type Call, BOTH_LEGS } from '../call.ts';
@@ -15,17 +16,20 @@ import type { CallWriter } from '../call-writer.ts';
 import type { Liveness } from '../liveness/liveness.ts';
 import type { LostCalls } from '../ending/lost-calls.ts';
 import type { OwnRequests } from '../own-requests.ts';
-import { peersOf, type Pacer } from '../pacer.ts';
+import { peersOf, type Pacer, type Turn } from '../pacer.ts';
 import type { GatewayPods } from '../../cluster/reach/gateway-pods.ts';
+import type { LeavingPods } from '../../cluster/leaving-pods.ts';
 import type { MeshView } from '../../cluster/mesh-view.ts';
 import type { Reconnections } from '../../cluster/flows/reconnections.ts';
+import type { ReachTable } from '../../cluster/reach/reach-table.ts';
+import type { RegisteredServers } from '../../cluster/registered-trunks/registered-servers.ts';
 import type { SiteReach } from '../../cluster/reach/site-reach.ts';
 import { offersOf } from '../rehoming/call-offers.ts';
 import type { RehomeObserver } from '../rehoming/rehome-observer.ts';
 import type { Rehoming } from '../rehoming/rehoming.ts';
 import type { NextHops } from '../../routing/next-hop/next-hop.ts';
 import type { SilentEndpoints } from '../../routing/paths/silent-endpoints.ts';
-import { CallRounds } from './call-rounds.ts';
+import { CallReviews, type Deadlines } from './call-reviews.ts';
 import { KeepAlive, type KeepAliveParts } from './keep-alive.ts';
 import type { LostConnections } from './lost-connections.ts';
 import type { MediaWatch } from './media-watch.ts';
@@ -34,6 +38,18 @@ import type { CallChecks } from './call-checks.ts';
 
 /** Delay before the pod refreshes a session again after a failed attempt, in ms. */
 const REFRESH_RETRY_MS = 33_000;
+
+/** The sections of the config that affect deadlines, the flows of phones, or gateways. */
+const SECTIONS = [
+  'calls',
+  'listeners',
+  'rehoming',
+  'roster',
+  'routes',
+  'siteMap',
+  'sites',
+  'targets',
+] as const;
 
 const SESSION_EXPIRED: Ending = {
   cause: 'session_expired',
@@ -52,6 +68,8 @@ export interface CallTimerParts {
   readonly calls: Calls;
   readonly closer: CallCloser;
   readonly config: ProxyConfig;
+  readonly leaving: LeavingPods;
+  readonly live: LiveConfig;
   readonly liveness: Liveness;
   readonly gateways: GatewayPods;
   readonly lostCalls: LostCalls;
@@ -62,6 +80,8 @@ export interface CallTimerParts {
   readonly pacer: Pacer;
   readonly phoneLegs: PhoneLegs;
   readonly siteReach: SiteReach;
+  readonly reach: ReachTable;
+  readonly registered: RegisteredServers;
   readonly reconnections: Reconnections;
   readonly callChecks: CallChecks;
   readonly rehoming: Rehoming;
@@ -72,15 +92,19 @@ export interface CallTimerParts {
 
 /**
  * Refreshes sessions where the pod is the refresher, and ends calls that are over: by session timer, maximum duration or
- * keep-alive; subscriptions too. All deadlines follow from the records, so no call has a timer of its own: rounds over all calls find what is due.
+ * keep-alive; subscriptions too. `CallReviews` calls it for each call at that call's next deadline.
  */
-export class CallTimers {
+export class CallTimers implements Deadlines {
   readonly #runtime: Runtime;
   readonly #parts: CallTimerParts;
   readonly #keepAlive: KeepAlive;
   /** Since when this pod has owned each shard, by its wall clock. */
   readonly #owned = new Map<string, { epoch: number; sinceMs: number }>();
-  readonly #deadlines: CallRounds;
+  readonly #reviews: CallReviews;
+  /** The calls whose BYEs wait for the pacer. */
+  readonly #ending = new WeakSet<Call>();
+  /** The reading of the clocks in the last round. */
+  #stamp: unknown;
   /** Counts the results of refreshes. */
   readonly #observer: RehomeObserver = {
     leg: (call, effect) => {
@@ -94,17 +118,9 @@ export class CallTimers {
   constructor(runtime: Runtime, parts: CallTimerParts) {
     this.#runtime = runtime;
     this.#parts = parts;
-    const { calls, pacer, siteReach } = parts;
-    calls.onAdded(this.#wake.bind(this));
-    this.#deadlines = new CallRounds(runtime, {
-      calls,
-      pacer,
-      begin: this.#newRound.bind(this),
-      visit: (call, nowMs) => {
-        this.#check(call, nowMs);
-        parts.callChecks.perform(call, nowMs);
-      },
-    });
+    const { calls, siteReach } = parts;
+    this.#reviews = new CallReviews(runtime, calls, this);
+    this.#followSurroundings();
     const lost = (call: Call, ending: Ending): void => {
       if (siteReach.silenceCounts(call.record)) this.#end(call, ending);
     };
@@ -121,49 +137,89 @@ export class CallTimers {
     this.#keepAlive = new KeepAlive(runtime, { ...parts, lost, refresh });
   }
 
-  /** Starts to check all calls at intervals. */
   start(): void {
-    this.#deadlines.start();
-    this.#keepAlive.rounds.start();
+    this.#reviews.start();
   }
 
-  /** Resumes the rounds, which pause while there is no call. */
-  #wake(): void {
-    this.#deadlines.wake();
-    this.#keepAlive.rounds.wake();
+  /** Has the calls reviewed after each event outside them that may make something due. */
+  #followSurroundings(): void {
+    const { live, mesh, reach, reconnections, registered } = this.#parts;
+    const reviewAll = (): void => {
+      this.#reviews.reviewAll();
+    };
+    const hasMoved = ({ record: { legs } }: Call): boolean =>
+      reconnections.hasMoved(legs[0]) || reconnections.hasMoved(legs[1]);
+    live.onChange(SECTIONS, reviewAll);
+    mesh.onAlive(reviewAll);
+    mesh.onDeath(reviewAll);
+    mesh.onStream(reviewAll);
+    reach.onChange(reviewAll);
+    registered.onNewHolder(reviewAll);
+    reconnections.onLearnt = this.#reviews.reviewAll.bind(this.#reviews, hasMoved);
   }
 
-  #newRound(): Iterator<Call> {
-    const { calls, mesh } = this.#parts;
-    this.#runtime.clock.follow();
+  begin(): void {
+    const { leaving, mesh } = this.#parts;
+    const { clock } = this.#runtime;
+    clock.follow();
+    // While a pod shuts down, the legs that have it as their gateway need another one.
+    if (this.#stamp !== clock.stamp || leaving.isAny) this.#reviews.reviewAll();
+    this.#stamp = clock.stamp;
     for (const shard of mesh.ownedShards()) {
       const epoch = mesh.ownerOf(shard)?.epoch ?? 0;
       if (this.#owned.get(shard)?.epoch !== epoch)
         this.#owned.set(shard, { epoch, sinceMs: this.#runtime.wallMs() });
     }
-    return calls.values();
   }
 
-  /** Whether anything may be due for a call. This is asked for every call in every round, so it reads neither a clock nor the lease. */
-  #mayBeDue(record: DialogRecord, nowMs: number): boolean {
+  dueMs(call: Call, nowMs: number): number {
+    const { callChecks, gateways, lostConnections, mediaWatch, phoneLegs, siteReach } = this.#parts;
+    const { record } = call;
+    const dueMs = Math.min(
+      nowMs + phoneLegs.waitMs(record),
+      record.media ? mediaWatch.dueMs(call) : Infinity,
+    );
+    if (call.phase.name !== 'up') return dueMs;
+    if (siteReach.isGivenUp(record)) return nowMs;
+    // A partition or a broken path changes what is due as time passes, so the calls that it affects stay in every round.
+    const isUnsettled = !siteReach.silenceCounts(record) || record.legs.some((leg) => gateways.isJudged(leg));
+    return Math.min(
+      isUnsettled ? nowMs + 1 : Infinity,
+      dueMs,
+      this.#deadlineMs(record, nowMs),
+      lostConnections.answerDueMs(call),
+      record.subscription ? Infinity : Math.min(callChecks.dueMs(call), this.#keepAlive.dueMs(call)),
+    );
+  }
+
+  /** The first time at which `#checkDeadlines` may have something to do. */
+  #deadlineMs(record: DialogRecord, nowMs: number): number {
     const { legs, subscription } = record;
     const { reconnections } = this.#parts;
-    if (record.clock !== this.#runtime.clock.stamp) return true;
-    if (reconnections.hasMoved(legs[0]) || reconnections.hasMoved(legs[1])) return true;
-    if (subscription) return isExpired(subscription, nowMs) || this.#needsGateway(record);
-    if (this.#endingOf(record, 0, nowMs)) return true;
-    return this.#needsRefresh(record, 0, nowMs) || this.#needsRefresh(record, 1, nowMs);
+    if (record.clock !== this.#runtime.clock.stamp) return nowMs;
+    if (reconnections.hasMoved(legs[0]) || reconnections.hasMoved(legs[1])) return nowMs;
+    if (subscription) return this.#needsGateway(record) ? nowMs : expiresAtMs(subscription);
+    if (this.#needsNewWay(legs[0]) || this.#needsNewWay(legs[1])) return nowMs;
+    const endsMs = Math.min(
+      this.#maxDurationEndMs(record),
+      sessionEndsAtMs(legs[0]),
+      sessionEndsAtMs(legs[1]),
+    );
+    return Math.min(endsMs, refreshDueAtMs(record, 0), refreshDueAtMs(record, 1));
   }
 
-  #check(call: Call, nowMs: number): void {
-    const { mesh, phoneLegs } = this.#parts;
+  perform(call: Call, nowMs: number): void {
+    const { callChecks, lostConnections, mediaWatch, mesh, phoneLegs, siteReach } = this.#parts;
     const { record } = call;
     phoneLegs.check(record);
-    if (record.media && this.#parts.mediaWatch.isSilent(call) && mesh.mayAct(record.shard))
-      this.#end(call, NO_MEDIA);
-    if (this.#parts.siteReach.isGivenUp(record)) this.#endAfterOutage(call);
-    if (record.formerPods.length > 0) this.#parts.lostConnections.checkAnswer(call, nowMs);
-    if (this.#mayBeDue(record, nowMs)) this.#checkDeadlines(call, nowMs);
+    if (record.media && mediaWatch.isSilent(call) && mesh.mayAct(record.shard)) this.#end(call, NO_MEDIA);
+    if (siteReach.isGivenUp(record)) this.#endAfterOutage(call);
+    if (call.phase.name !== 'up') return;
+    lostConnections.checkAnswer(call, nowMs);
+    if (this.#deadlineMs(record, nowMs) <= nowMs) this.#checkDeadlines(call, nowMs);
+    if (record.subscription) return;
+    callChecks.perform(call, nowMs);
+    this.#keepAlive.perform(call, nowMs);
   }
 
   #checkDeadlines(call: Call, nowMs: number): void {
@@ -172,7 +228,6 @@ export class CallTimers {
     const owned = this.#owned.get(record.shard);
     // A call that was taken over after the round began waits for the next round.
     if (owned === undefined || owned.epoch < record.epoch) return;
-    if (call.phase.name !== 'up') return;
     if (mesh.mayAct(record.shard)) this.#act(call, owned.sinceMs, nowMs);
     else if (!record.subscription && this.#parts.siteReach.mayRefresh(record)) this.#refreshDue(call, nowMs);
   }
@@ -186,7 +241,7 @@ export class CallTimers {
     if (!siteReach.silenceCounts(record)) call.unconfirmedMs = nowMs;
     const { unconfirmedMs } = call;
     if (record.subscription) {
-      if (unconfirmedMs < nowMs && isExpired(record.subscription, nowMs)) closer.close(call, 'lost');
+      if (unconfirmedMs < nowMs && expiresAtMs(record.subscription) <= nowMs) closer.close(call, 'lost');
       // A subscription gets a new gateway by a refresh of the notifier only, since the NOTIFY that follows reaches the
       // subscriber.
       else if (this.#needsGateway(record) && !call.slot.current) this.#refresh(call, 1);
@@ -239,27 +294,32 @@ export class CallTimers {
    * endpoints may have sent their refreshes to the dead pod, and the clocks of two pods may differ.
    */
   #endingOf(record: DialogRecord, sinceMs: number, nowMs: number): Ending | undefined {
-    const { answeredMs, legs } = record;
+    if (this.#maxDurationEndMs(record) <= nowMs) return MAX_DURATION;
+    return record.legs.some((leg) => sessionEndsAtMs(leg, sinceMs) <= nowMs) ? SESSION_EXPIRED : undefined;
+  }
+
+  #maxDurationEndMs(record: DialogRecord): number {
     const maxDurationMs = maxDurationOf(record, this.#parts.config.calls.maxDurationMs);
-    if (maxDurationMs > 0 && nowMs - answeredMs >= maxDurationMs) return MAX_DURATION;
-    return legs.some((leg) => sessionEndsAtMs(leg, sinceMs) <= nowMs) ? SESSION_EXPIRED : undefined;
+    return maxDurationMs > 0 ? record.answeredMs + maxDurationMs : Infinity;
   }
 
-  /** Ends a call with BYEs when the pacer gives it a turn. */
+  /** Ends a call with BYEs when the pacer gives it a turn. If they cannot leave then, a later review tries again. */
   #end(call: Call, ending: Ending): void {
-    const { closer } = this.#parts;
-    this.#deadlines.pace({ priority: 'hangUp', peers: peersOf(call.record, ending.legs) }, () => {
-      if (call.phase.name !== 'up' || !closer.mayHangUp(call, ending)) return false;
+    const { closer, pacer } = this.#parts;
+    if (this.#ending.has(call)) return;
+    this.#ending.add(call);
+    const run = (): Turn => {
+      this.#ending.delete(call);
+      if (call.phase.name !== 'up' || !closer.mayHangUp(call, ending)) return 'needless';
       closer.hangUp(call, ending);
-      return true;
-    });
+      return 'sent';
+    };
+    pacer.add({ priority: 'hangUp', peers: peersOf(call.record, ending.legs), run });
   }
 
-  /** Whether the session of a leg is due, or its endpoint has to connect again or needs another gateway. */
-  #needsRefresh(record: DialogRecord, leg: LegIndex, nowMs: number): boolean {
-    const { gateways, nextHops } = this.#parts;
-    const side = record.legs[leg];
-    return refreshDueAtMs(record, leg) <= nowMs || nextHops.hasLostPod(side) || gateways.needsAnother(side);
+  /** Whether the endpoint of a leg has to connect again, or needs another gateway. */
+  #needsNewWay(leg: Leg): boolean {
+    return this.#parts.nextHops.hasLostPod(leg) || this.#parts.gateways.needsAnother(leg);
   }
 
   #needsGateway({ legs }: DialogRecord): boolean {
@@ -268,8 +328,11 @@ export class CallTimers {
 
   /** Starts to refresh one leg that needs it; the other one follows in a later round. */
   #refreshDue(call: Call, nowMs: number): void {
+    const { record, slot } = call;
     const due = BOTH_LEGS.find(
-      (leg) => this.#needsRefresh(call.record, leg, nowMs) && !call.slot.offers?.isDue(leg),
+      (leg) =>
+        (refreshDueAtMs(record, leg) <= nowMs || this.#needsNewWay(record.legs[leg])) &&
+        !slot.offers?.isDue(leg),
     );
     if (due !== undefined) this.#refresh(call, due);
   }

@@ -4,16 +4,13 @@ import type { ProxyConfig } from '../../../schema/config/proxy-config.ts';
 import type { Runtime } from '../../base/runtime.ts';
 import { type Call, type KeepAliveState, BOTH_LEGS } from '../call.ts';
 import type { Ending } from '../ending/call-closer.ts';
-import type { Calls } from '../call-table.ts';
 import type { CallWriter } from '../call-writer.ts';
 import type { Answer } from '../liveness/cross-check.ts';
 import type { Liveness } from '../liveness/liveness.ts';
 import { KEEP_ALIVE } from '../liveness/purposes.ts';
 import type { LostCalls } from '../ending/lost-calls.ts';
-import type { Pacer } from '../pacer.ts';
 import type { MeshView } from '../../cluster/mesh-view.ts';
 import type { SilentEndpoints } from '../../routing/paths/silent-endpoints.ts';
-import { CallRounds } from './call-rounds.ts';
 
 /** How long the ACK of a 2xx may take, in ms (RFC 3261 §13.3.1.4: 64*T1). */
 const ACK_LIMIT_MS = 32_000;
@@ -24,14 +21,12 @@ const OPINION_POLL_MS = 1_000;
 type Settings = NonNullable<ProxyConfig['calls']['keepAlive']>;
 
 export interface KeepAliveParts {
-  readonly calls: Calls;
   readonly config: ProxyConfig;
   readonly liveness: Liveness;
   /** Ends a call whose endpoint is silent. */
   readonly lost: (call: Call, ending: Ending) => void;
   readonly lostCalls: LostCalls;
   readonly mesh: MeshView;
-  readonly pacer: Pacer;
   /**
    * Sends a re-INVITE or UPDATE to a leg, and tells `done` whether its endpoint has responded. Returns false if the
    * request has to wait.
@@ -45,60 +40,54 @@ export interface KeepAliveParts {
 export class KeepAlive {
   readonly #runtime: Runtime;
   readonly #parts: KeepAliveParts;
-  /** The keep-alive's rounds. With many calls a round takes minutes, so session timers have separate rounds. */
-  readonly rounds: CallRounds;
 
   constructor(runtime: Runtime, parts: KeepAliveParts) {
     this.#runtime = runtime;
     this.#parts = parts;
-    const { calls, config, pacer } = parts;
-    const begin = (): Iterator<Call> => (config.calls.keepAlive ? calls : []).values();
-    this.rounds = new CallRounds(runtime, { begin, calls, pacer, visit: this.#check.bind(this) });
+  }
+
+  /** When the keep-alive has to look at an answered call next. */
+  dueMs({ keepAlive: states, record: { legs } }: Call): number {
+    const settings = this.#parts.config.calls.keepAlive;
+    if (!settings) return Infinity;
+    if (!states) return 0;
+    return Math.min(
+      ...BOTH_LEGS.map((leg) => (legs[leg].firstOnly ? Infinity : dueMsOf(states[leg], settings))),
+    );
   }
 
   /**
    * Sends a request to each endpoint that is due. An endpoint that is being re-homed is skipped, since it gets requests
    * anyway.
    */
-  #check(call: Call): void {
+  perform(call: Call, nowMs: number): void {
     const { config, liveness } = this.#parts;
     const settings = config.calls.keepAlive;
-    if (!settings || call.phase.name !== 'up' || call.record.subscription) return;
+    if (!settings) return;
     const states = (call.keepAlive ??= this.#newStates(settings));
-    const isDue = (leg: LegIndex): boolean =>
-      this.#isDue(states[leg], this.#runtime.monotonicMs(), settings) && liveness.mayAsk(call, leg);
-    for (const leg of BOTH_LEGS.filter(isDue))
-      if (states[leg].answers === false) this.#refresh(call, leg, states[leg]);
-      else this.#ask(call, leg, states[leg]);
+    for (const leg of BOTH_LEGS) {
+      const state = states[leg];
+      if (state.isHeard && !state.isAsked) noteAlive(state, nowMs);
+      if (dueMsOf(state, settings) > nowMs || !liveness.mayAsk(call, leg)) continue;
+      if (state.answers === false) this.#refresh(call, leg, state);
+      else this.#ask(call, leg, state);
+    }
   }
 
   /** The first OPTIONS come at a random time within the interval, so that the calls of a takeover do not get them at once. */
   #newStates({ everyMs }: Settings): readonly [KeepAliveState, KeepAliveState] {
-    const atMs = this.#runtime.monotonicMs() - this.#runtime.random.next() * everyMs;
+    const atMs = this.#runtime.wallMs() - this.#runtime.random.next() * everyMs;
     const state: KeepAliveState = { isHeard: false, atMs, isAsked: false, misses: 0, answers: undefined };
     return [state, { ...state }];
   }
 
-  /**
-   * Whether an endpoint is due for a request. If it ignores OPTIONS, it is only due after `misses` intervals, which is
-   * when any other endpoint would count as gone.
-   */
-  #isDue(state: KeepAliveState, nowMs: number, { everyMs, misses }: Settings): boolean {
-    if (state.isAsked) return false;
-    if (state.isHeard) noteAlive(state, nowMs);
-    return nowMs - state.atMs >= (state.answers === false ? misses * everyMs : everyMs);
-  }
-
   #ask(call: Call, leg: LegIndex, state: KeepAliveState): void {
-    const hadTurn = this.rounds.awaitTurn();
     let askedMs = state.atMs;
     const isWanted = (): boolean => {
-      hadTurn();
-      askedMs = this.#runtime.monotonicMs();
+      askedMs = this.#runtime.wallMs();
       return !state.isHeard;
     };
     const done = (answer: Answer | undefined): void => {
-      hadTurn();
       state.isAsked = false;
       if (!answer) return;
       state.atMs = askedMs;
@@ -119,7 +108,7 @@ export class KeepAlive {
     } else if (mesh.mayAct(call.record.shard)) {
       // Silence towards a pod without the lease proves nothing about the endpoint.
       state.misses++;
-      if (state.isHeard) noteAlive(state, this.#runtime.monotonicMs());
+      if (state.isHeard) noteAlive(state, this.#runtime.wallMs());
       else if (state.misses < misses) return;
       else if (state.answers) this.#silent(call, leg, state);
       else if (!this.#refresh(call, leg, state)) state.misses--;
@@ -133,12 +122,12 @@ export class KeepAlive {
   #refresh(call: Call, leg: LegIndex, state: KeepAliveState): boolean {
     // Overdue ACKs are given up, or an endpoint that has vanished before its ACK would seem to be in an exchange
     // forever.
-    if (this.#runtime.monotonicMs() - state.atMs >= ACK_LIMIT_MS)
+    if (this.#runtime.wallMs() - state.atMs >= ACK_LIMIT_MS)
       this.#parts.writer.edit(call, (record) => {
         giveUpAcks(record, leg);
       });
     return this.#parts.refresh(call, leg, (hasResponded) => {
-      if (hasResponded) noteAlive(state, this.#runtime.monotonicMs());
+      if (hasResponded) noteAlive(state, this.#runtime.wallMs());
       else this.#silent(call, leg, state);
     });
   }
@@ -156,9 +145,19 @@ export class KeepAlive {
     state.isAsked = true;
     this.#runtime.wheel.set(OPINION_POLL_MS, () => {
       state.isAsked = false;
+      call.noteChange();
       if (!state.isHeard) this.#silent(call, leg, state);
     });
   }
+}
+
+/**
+ * When an endpoint is due for a request, or at once if it has been heard. If it ignores OPTIONS, it is only due after
+ * `misses` intervals, which is when any other endpoint would count as gone.
+ */
+function dueMsOf({ answers, atMs, isAsked, isHeard }: KeepAliveState, { everyMs, misses }: Settings): number {
+  if (isAsked) return Infinity;
+  return isHeard ? 0 : atMs + (answers === false ? misses * everyMs : everyMs);
 }
 
 /** The endpoint has sent something. If it has ignored every OPTIONS so far, it gets re-INVITEs instead. */

@@ -83,16 +83,17 @@ export class LostConnections {
     });
   }
 
-  /**
-   * Resends the answer, or re-homes the caller, if the first ACK is late. To be called at intervals for a call that has
-   * come from another pod: if it rang there, its caller may have been lost with the connection.
-   */
+  /** When the first ACK counts as late in a call from another pod: if it rang there, its caller may have been lost with the connection. */
+  answerDueMs({ record }: Call): number {
+    return record.formerPods.length > 0 && lacksFirstAck(record) ? record.answeredMs + LATE_ACK_MS : Infinity;
+  }
+
+  /** Resends the answer, or re-homes the caller, if the first ACK is late. */
   checkAnswer(call: Call, nowMs: number): void {
     const { record } = call;
-    const ageMs = nowMs - record.answeredMs;
-    if (!lacksFirstAck(record) || ageMs <= LATE_ACK_MS) return;
+    if (this.answerDueMs(call) >= nowMs) return;
     if (record.legs[0].transport !== 'UDP') this.#rehome(call, 0);
-    else if (ageMs < SENDER_TIMEOUT_MS) this.#repeatAnswer(call);
+    else if (nowMs - record.answeredMs < SENDER_TIMEOUT_MS) this.#repeatAnswer(call);
   }
 
   /**

@@ -41,33 +41,47 @@ export class MediaWatch {
     this.#nowMs = nowMs;
   }
 
-  /** Whether a call has had no media for `calls.mediaTimeout`. To be called at intervals for each call with a relay. */
+  /** When `isSilent` has to be called next for a call with a relay. */
+  dueMs(call: Call): number {
+    const { mediaTimeoutMs } = this.#config.calls;
+    if (mediaTimeoutMs === undefined) return Infinity;
+    const watch = this.#watches.get(call);
+    if (!isWatched(call)) return watch ? 0 : Infinity;
+    return watch && watch.silentMs < mediaTimeoutMs ? watch.askedMs + mediaTimeoutMs / QUESTIONS : 0;
+  }
+
+  /** Whether a call has had no media for `calls.mediaTimeout`. Asks the relay if that is due. */
   isSilent(call: Call): boolean {
     const { mediaTimeoutMs } = this.#config.calls;
     if (mediaTimeoutMs === undefined) return false;
-    if (call.phase.name !== 'up' || mayBeSilent(call.record)) {
+    if (!isWatched(call)) {
       this.#watches.delete(call);
       return false;
     }
     const watch = this.#watches.get(call) ?? { askedMs: -Infinity, packets: undefined, silentMs: 0 };
     this.#watches.set(call, watch);
-    if (this.#nowMs() - watch.askedMs >= mediaTimeoutMs / QUESTIONS) this.#ask(call, watch);
+    if (this.#nowMs() >= watch.askedMs + mediaTimeoutMs / QUESTIONS) this.#ask(call, watch);
     return watch.silentMs >= mediaTimeoutMs;
   }
 
-  #ask({ record }: Call, watch: Watch): void {
+  #ask(call: Call, watch: Watch): void {
     const lastMs = watch.askedMs;
     watch.askedMs = Infinity;
     this.#questions.add((done) => {
-      this.#commands.measure(record, (quality) => {
+      this.#commands.measure(call.record, (quality) => {
         const packets = quality && quality.callerPackets + quality.calleePackets;
         watch.askedMs = this.#nowMs();
         // A count that has dropped to 0 is no sign of media, since a new session at the relay counts from 0.
         if (packets !== undefined && packets === watch.packets) watch.silentMs += watch.askedMs - lastMs;
         else if (packets) watch.silentMs = 0;
         watch.packets = packets;
+        call.noteChange();
         done();
       });
     });
   }
+}
+
+function isWatched({ phase, record }: Call): boolean {
+  return phase.name === 'up' && !mayBeSilent(record);
 }

@@ -23,7 +23,14 @@ export class PhoneLegs {
     parts.calls.onAdded(this.check.bind(this));
   }
 
-  /** Asks for the flow of each phone in a call that lacks one. To be called at intervals for each call. */
+  /** How long it is until `check` has something to ask, in ms. */
+  waitMs({ legs }: DialogRecord): number {
+    const waitOf = (leg: Leg): number =>
+      this.#lacksFlow(leg) ? this.#parts.flowSearch.waitMs(leg) : Infinity;
+    return Math.min(waitOf(legs[0]), waitOf(legs[1]));
+  }
+
+  /** Asks for the flow of each phone in a call that lacks one. */
   check({ legs }: DialogRecord): void {
     for (const leg of legs) if (this.#lacksFlow(leg)) this.#parts.flowSearch.askFor(leg);
   }

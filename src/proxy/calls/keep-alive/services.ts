@@ -15,7 +15,7 @@ type Given = Core & RehomingServices;
 
 export function buildKeepAlive(given: Given): KeepAliveServices {
   const phoneLegs = new PhoneLegs(given);
-  const mediaWatch = new MediaWatch(given.config, given.media.commands, given.monotonicMs);
+  const mediaWatch = new MediaWatch(given.config, given.media.commands, given.runtime.wallMs);
   const lostConnections = new LostConnections(given);
   const callChecks = new CallChecks(given);
   return {

@@ -121,7 +121,7 @@ export class Liveness {
   ask(call: Call, index: LegIndex, purpose: Purpose, question: Question = {}): void {
     const leg = call.record.legs[index];
     const askedMs = this.#parts.runtime.wallMs();
-    const done = this.#open(leg, purpose, question.done);
+    const done = this.#open(call, leg, purpose, question.done);
     this.#begin({ ...PURPOSES[purpose], ...question, askedMs, call, done, index, leg });
   }
 
@@ -134,7 +134,7 @@ export class Liveness {
     if (Math.max(leg.aliveMs, call.record.answeredMs) > sinceMs) return true;
     const last = this.lastCheck(leg, 'move');
     if (last.atMs >= sinceMs) return last.answer && last.answer !== 'gone' && last.answer !== 'silent';
-    const done = this.#open(leg, 'move');
+    const done = this.#open(call, leg, 'move');
     const answered = (answer: Answer | undefined): void => {
       if (answer === 'silent' && call.isFreeFor('refresh')) {
         // The endpoint may only ignore checks. Its response to a re-INVITE is then the proof.
@@ -174,12 +174,18 @@ export class Liveness {
   }
 
   /** Notes that a check is open, and returns the function that notes its answer. A dropped check leaves no trace. */
-  #open(leg: Leg, purpose: Purpose, done?: Question['done']): (answer: Answer | undefined) => void {
+  #open(
+    call: Call,
+    leg: Leg,
+    purpose: Purpose,
+    done?: Question['done'],
+  ): (answer: Answer | undefined) => void {
     const findings = this.#findingsOf(leg);
     const former = findings[purpose] === OPEN ? undefined : findings[purpose];
     findings[purpose] = OPEN;
     return (answer) => {
       findings[purpose] = answer ? { atMs: this.#parts.runtime.wallMs(), answer } : former;
+      call.noteChange();
       done?.(answer);
     };
   }
@@ -198,9 +204,9 @@ export class Liveness {
     const { call, index, leg } = check;
     if (check.isWanted?.() === false) return skip(check);
     if (leg.aliveMs > check.askedMs) return skip(check, 'known');
-    if (check.isPrecaution === true && this.#mayDisturb(check)) return skip(check, 'cannotTell');
+    if (this.#mayDisturb(check)) return skip(check, 'cannotTell');
     if (index === 0 && owedAnswers.awaitsFirstAck(call)) return 'later';
-    const method = this.#choose(check) ?? (check.isRoutine === true ? 'OPTIONS' : undefined);
+    const method = this.#choose(check);
     if (method === 'testing') return 'sent';
     if (method === undefined || this.deniesAll(leg)) return skip(check, 'cannotTell');
     if (!writer.prepareCSeq(call, index)) return 'later';
@@ -208,8 +214,9 @@ export class Liveness {
     return 'sent';
   }
 
-  #mayDisturb({ call, leg }: Check): boolean {
+  #mayDisturb({ call, isPrecaution, leg }: Check): boolean {
     const { addresses, nextHops } = this.#parts;
+    if (isPrecaution !== true) return false;
     // An endpoint without Allow may ignore the check. The timeout would then close its connection, which it may need.
     return (
       (leg.allow === '' && nextHops.isAwaited(leg)) || addresses.isOtherCall(leg.remoteTarget, call.record.id)
@@ -225,7 +232,8 @@ export class Liveness {
     if (isKeepAlive === true) return 'OPTIONS';
     const method = this.#methodOf(check);
     if (!method.learn(call, index, this.#begin.bind(this, check))) return 'testing';
-    return method.name === 'INFO' && !allowedMethods(leg).includes('INFO') ? undefined : method.name;
+    const name = method.name === 'INFO' && !allowedMethods(leg).includes('INFO') ? undefined : method.name;
+    return name ?? (check.isRoutine === true ? 'OPTIONS' : undefined);
   }
 
   #methodOf({ call, index, leg }: Check): CheckMethod {

@@ -6,6 +6,7 @@ import { RepeatedTask } from '../../../runtime/repeated-task.ts';
 import type { TimingWheel } from '../../../runtime/timing-wheel.ts';
 import type { ProxyConfig } from '../../../schema/config/proxy-config.ts';
 import { clientKey } from '../../../sip/index.ts';
+import type { Runtime } from '../../base/runtime.ts';
 import type { MeshView } from '../../cluster/mesh-view.ts';
 import type { PodMessenger } from '../../cluster/pod-messenger.ts';
 import type { KindKey } from '../../cluster/record-kinds.ts';
@@ -13,6 +14,7 @@ import type { ServerHandle } from '../../transactions/handles.ts';
 import type { Transactions } from '../../transactions/transactions.ts';
 import type { Call } from '../call.ts';
 import { protectTimeoutMs, type CopyWaits } from '../copy-waits.ts';
+import { reportOverlooked } from '../overlooked.ts';
 import {
   encodeRingingCall,
   ringingKey,
@@ -22,16 +24,19 @@ import {
 } from './ringing-call.ts';
 
 /**
- * The time between two rounds over the ringing calls, in ms. A round replicates new early dialogs, and drops refusals
- * that have their ACK.
+ * The time between two rounds over the copies that have changed or wait for something, in ms. A round replicates new
+ * early dialogs, and drops refusals that have their ACK.
  */
 const ROUND_MS = 100;
+/** The time between two sweeps over all copies for a change that no event has announced, in ms. */
+const SWEEP_MS = 5_000;
 
 export interface RingingCopyParts {
   readonly config: ProxyConfig;
   readonly copies: CopyWaits;
   readonly mesh: MeshView;
   readonly messenger: PodMessenger;
+  readonly runtime: Runtime;
   readonly transactions: Transactions;
   readonly wheel: TimingWheel;
 }
@@ -68,13 +73,27 @@ export class RingingCopies {
   readonly inherited: Map<string, 'waiting' | 'hungUp'> = new Map();
   readonly #parts: RingingCopyParts;
   readonly #rounds: RepeatedTask;
+  readonly #sweeps: RepeatedTask;
+  /** The copies that the next round reviews, by the key of their transaction. */
+  readonly #unsettled = new TransientMap<RingingCopy>();
   readonly #byServer = new TransientMap<RingingCopy>();
   readonly #byKey = new TransientMap<RingingCopy>();
 
   constructor(parts: RingingCopyParts) {
     this.#parts = parts;
     this.#rounds = new RepeatedTask(parts.wheel, ROUND_MS, () => {
-      for (const copy of this.#byServer.values()) this.#review(copy);
+      for (const copy of this.#unsettled.values()) {
+        this.#review(copy);
+        if (this.#isSettled(copy)) this.#unsettled.delete(copy.server.key);
+      }
+      return this.#unsettled.size > 0;
+    });
+    this.#sweeps = new RepeatedTask(parts.wheel, SWEEP_MS, () => {
+      for (const copy of this.#byServer.values())
+        if (copy.call && !this.#unsettled.get(copy.server.key) && !this.#isSettled(copy)) {
+          reportOverlooked(parts.runtime, copy.call);
+          this.changed(copy);
+        }
       return this.#byServer.size > 0;
     });
   }
@@ -100,10 +119,18 @@ export class RingingCopies {
         reach: 'none',
       };
       this.#byServer.set(server.key, copy);
-      this.#rounds.wake();
+      this.#sweeps.wake();
     }
     copy.call = call;
+    if (!call) this.changed(copy);
     return copy;
+  }
+
+  /** The call of a copy has a new early dialog, or has left this pod. */
+  changed(copy: RingingCopy): void {
+    if (this.#copyOf(copy.server) !== copy) return;
+    this.#unsettled.set(copy.server.key, copy);
+    this.#rounds.wake();
   }
 
   /** Copies a call at once. Calls `then` when a standby has it, or it is no use waiting (promise 2). */
@@ -112,6 +139,7 @@ export class RingingCopies {
     const { shard } = copy;
     const isNewCallee = ringing.cancel !== copy.ringing?.cancel;
     const sequence = this.#put(copy, ringing, true);
+    if (sequence === undefined || !copy.call) this.changed(copy);
     if (isNewCallee) copy.calleeSequence = sequence ?? Infinity;
     if (copy.firstSequence === Infinity) copy.firstSequence = copy.calleeSequence;
     if (
@@ -151,7 +179,8 @@ export class RingingCopies {
 
   /** Ends the replica of an INVITE, because no other pod has anything left to do for it. */
   end(copy: RingingCopy): void {
-    if (this.#copyOf(copy.server) === copy) this.#byServer.delete(copy.server.key);
+    if (this.#copyOf(copy.server) === copy)
+      for (const copies of [this.#byServer, this.#unsettled]) copies.delete(copy.server.key);
     if (copy.key !== '' && this.#byKey.delete(copy.key)) this.#parts.mesh.end(copy.shard, copy.key);
     copy.key = '';
     copy.ringing = undefined;
@@ -189,6 +218,7 @@ export class RingingCopies {
       this.#byKey.delete(key);
       copy.key = '';
       copy.setupVersion = 0;
+      this.changed(copy);
     }
   }
 
@@ -204,6 +234,13 @@ export class RingingCopies {
   #isOver({ call, server }: RingingCopy): boolean {
     const isOpen = server.tx.state === 'proceeding' || server.tx.state === 'completed';
     return !isOpen || !this.#parts.transactions.hasServer(server.key) || call?.phase.name === 'ended';
+  }
+
+  /** Whether a copy is up to date, and its call rings, so that only a change of the call needs another review. */
+  #isSettled(copy: RingingCopy): boolean {
+    const phase = copy.call?.phase;
+    const isCopied = phase?.name === 'ringing' && phase.setup.version === copy.setupVersion;
+    return isCopied && copy.reach !== 'taken' && !this.#isOver(copy);
   }
 
   #review(copy: RingingCopy): void {

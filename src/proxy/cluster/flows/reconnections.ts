@@ -42,8 +42,10 @@ export class Reconnections {
   readonly #gateways: GatewayPods;
   /** The reconnections by the key of the old connection; the oldest come first. */
   readonly #known = new Map<string, { aors: string[]; from: Flow; to: Flow; untilMs: number }>();
-  /** Number of old connections by address. All legs are checked every second, and this rules most out without building a key. */
+  /** Number of old connections by address. It rules most legs out without building a key. */
   readonly #byAddress = new Tally();
+  /** Called after each reconnection that this pod learns of. */
+  onLearnt: () => void = () => undefined;
 
   constructor(parts: ReconnectionsParts, gateways: GatewayPods) {
     this.#parts = parts;
@@ -73,6 +75,7 @@ export class Reconnections {
     for (const flow of [from, to]) this.#forget(keyOf(flow));
     this.#known.set(keyOf(from), { aors, from, to, untilMs: nowMs + TTL_MS });
     this.#byAddress.add(from.address, 1);
+    this.onLearnt();
     for (const [oldest, { untilMs }] of this.#known) {
       if (untilMs > nowMs && this.#known.size <= MAX_KNOWN) return;
       this.#forget(oldest);

@@ -18,7 +18,7 @@ export interface GatewayParts {
   readonly leaving: Pick<LeavingPods, 'has'>;
   readonly localGateways: LocalGateways;
   readonly mesh: Pick<MeshView, 'alivePods' | 'isAlive' | 'pod'>;
-  readonly reach: Pick<ReachTable, 'judged'>;
+  readonly reach: Pick<ReachTable, 'judged' | 'rowFor'>;
   readonly registeredGateways: RegisteredGateways;
   readonly sites: Sites;
 }
@@ -116,6 +116,12 @@ export class GatewayPods {
     if (isBehind !== undefined) return isBehind;
     if (gateway === '') return reach.judged.size > 0 && localGateways.needsAnother(leg);
     return sites.isLocal(gateway) ? localGateways.needsAnother(leg) : this.#needsRemoteOne(leg);
+  }
+
+  /** Whether the path to a leg has a verdict, so that `needsAnother` may change with time alone. */
+  isJudged(leg: Leg): boolean {
+    const { reach } = this.#parts;
+    return reach.judged.size > 0 && reach.rowFor(flowTo(leg))?.verdict !== undefined;
   }
 
   #needsRemoteOne(leg: Leg): boolean {

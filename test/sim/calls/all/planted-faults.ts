@@ -49,6 +49,10 @@ export const PLANTED_FAULTS: Readonly<Record<string, PlantedFault>> = {
     needs: ['crash'],
     shows: 'got 481',
   },
+  'a changed call is not reviewed': {
+    edits: [['proxy/calls/call.ts', 'this.reviewSecond !== QUEUED', 'this.reviewSecond === -1']],
+    shows: 'CALL_OVERLOOKED',
+  },
   'a ringing call gets no copy': {
     edits: [['proxy/calls/ringing/ringing-copies.ts', '!mesh.isReady(shard) || isInVain', 'true']],
     faults: 'crash',

@@ -9,7 +9,7 @@ import { ALICE, BOB, CALLER, callersRequest, requestText, TestPod } from '../../
 /** Half of the shortest interval, and its end less the margin of RFC 4028 §10. */
 const HALF_MS = 45_000;
 const END_MS = 60_000;
-/** Rounds over all calls are a second apart. */
+/** The rounds that review calls are a second apart. */
 const ROUND_MS = 1_100;
 
 let pod: TestPod;
@@ -69,6 +69,46 @@ test('the rounds do not ask for the lease while nothing is due', () => {
   expect(mayAct).not.toHaveBeenCalled();
   pod.clock.advance(END_MS);
   expect(mayAct).toHaveBeenCalled();
+});
+
+describe('among many calls at rest', () => {
+  const CALLS = 200;
+  let errors: jest.Spied<typeof pod.runtime.log.error>;
+
+  beforeEach(() => {
+    begin({ calls: { checkLongCalls: false } });
+    for (let more = 1; more < CALLS; more++) addCall();
+    pod.clock.advance(2 * ROUND_MS);
+    errors = jest.spyOn(pod.runtime.log, 'error');
+  });
+
+  test('a round looks only at the few that the sweep passes', () => {
+    const dueMs = jest.spyOn(pod.pod.timers, 'dueMs');
+    pod.clock.advance(10 * ROUND_MS);
+    expect(dueMs.mock.calls.length).toBeLessThan(CALLS);
+  });
+
+  test('an edit of a record brings its deadline forward', () => {
+    pod.pod.writer.edit(call, () => {
+      setTimers('endpoint', 'pod');
+    });
+    pod.clock.advance(END_MS + ROUND_MS);
+    expect([byes().length, errors.mock.calls]).toEqual([2, []]);
+  });
+
+  test('a shorter calls.maxDuration ends them all', () => {
+    const { live } = pod.pod;
+    live.replace({ ...live.current, calls: { ...live.current.calls, maxDurationMs: 5_000 } });
+    pod.clock.advance(15_000);
+    expect([pod.pod.calls.size, errors.mock.calls]).toEqual([0, []]);
+  });
+
+  test('the sweep ends and reports a call whose deadline no event has announced', () => {
+    setTimers('endpoint', 'pod');
+    pod.clock.advance(2 * END_MS);
+    expect(byes()).toHaveLength(2);
+    expect(errors.mock.calls).toMatchObject([[expect.any(String), { code: 'CALL_OVERLOOKED' }]]);
+  });
 });
 
 describe('a session that nobody refreshes', () => {

@@ -34,6 +34,27 @@ function acknowledge(): void {
   pod.receive(requestText('ACK', 'sip:c@203.0.113.1', { branch: 'INVITE', toTag: 'far' }));
 }
 
+test('a call that only rings is not reviewed, and the sweep finds nothing in it', () => {
+  pod.receive(INVITE, CALLER);
+  answer(180);
+  pod.clock.advance(COPIED_MS);
+  const reviews = jest.spyOn(pod.pod.transactions, 'hasServer');
+  const errors = jest.spyOn(pod.runtime.log, 'error');
+  pod.clock.advance(10_000);
+  expect(reviews.mock.calls.length).toBeLessThanOrEqual(2);
+  expect(errors).not.toHaveBeenCalled();
+});
+
+test('the sweep copies and reports an early dialog that no event has announced', () => {
+  pod.receive(INVITE, CALLER);
+  jest.spyOn(pod.pod.ringing, 'changed').mockImplementationOnce(() => undefined);
+  const errors = jest.spyOn(pod.runtime.log, 'error');
+  answer(180);
+  pod.clock.advance(6_000);
+  expect(keys()).toHaveLength(2);
+  expect(errors.mock.calls).toMatchObject([[expect.any(String), { code: 'CALL_OVERLOOKED' }]]);
+});
+
 test('the rounds of copies forget a call that no longer rings', () => {
   pod.receive(INVITE, CALLER);
   answer(486);
