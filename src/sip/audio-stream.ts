@@ -33,7 +33,7 @@ export function audioStreamOf(sdp: string): AudioStream {
   const host = stream.connection?.address;
   return {
     address: host === undefined ? '' : formatHostPort(host, stream.port),
-    codecs: codecsOf(stream.text),
+    codecs: codecsOf(stream.text).map(({ name }) => name),
   };
 }
 
@@ -48,13 +48,14 @@ export function agreedCodec(caller: AudioStream, callee: AudioStream): string {
   return answer.codecs.find((codec) => offered.includes(codec.toLowerCase())) ?? '';
 }
 
-function codecsOf(stream: string): string[] {
+/** The codecs of a stream with their payload types, the preferred one first. */
+export function codecsOf(stream: string): { name: string; type: string }[] {
   const named = new Map<string, string>();
   for (let map = RTPMAP.exec(stream); map; map = RTPMAP.exec(stream)) named.set(map[1] ?? '', map[2] ?? '');
-  const codecs: string[] = [];
+  const codecs: { name: string; type: string }[] = [];
   for (const format of FORMATS.exec(stream)?.[1]?.trim().split(' ') ?? []) {
     const name = named.get(format) ?? STATIC_TYPES.get(format) ?? format;
-    if (name !== '' && !NO_CODEC.test(name)) codecs.push(name);
+    if (name !== '' && !NO_CODEC.test(name)) codecs.push({ name, type: format });
   }
   return codecs;
 }

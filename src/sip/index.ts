@@ -1,5 +1,5 @@
 export { flat } from '../common/flat.ts';
-export { agreedCodec, audioStreamOf } from './audio-stream.ts';
+export { agreedCodec, audioStreamOf, codecsOf } from './audio-stream.ts';
 export { buildRequest, buildResponse, type Body, type RequestParts, type ResponseParts } from './build.ts';
 export { callIdIn } from './call-id.ts';
 export { cseqMethodIn, parseCSeq, type CSeq } from './cseq.ts';

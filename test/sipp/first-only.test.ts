@@ -347,6 +347,21 @@ function headersFor(media: string): HeaderLine[] {
     TIMEOUT_MS,
   );
 
+  test(
+    'a carrier behind NAT, whose descriptions have another address than its packets, hears after a hold',
+    async () => {
+      await open();
+      ofCarrier.shownAddress = at(network, 49, 0).address;
+      await talk('to');
+      await bothHear('at first');
+      await offer(ofCarrier.describe('inactive'));
+      await offer(ofCarrier.describe());
+      await bothHear('after the hold');
+      await hangUp('to');
+    },
+    TIMEOUT_MS,
+  );
+
   test.each(['agent', 'carrier'])(
     'a transfer by the %s connects the other party with a desk, and sends the agent no re-INVITE',
     async (referrer) => {

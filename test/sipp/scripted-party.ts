@@ -41,6 +41,8 @@ export class ScriptedAudio {
   types = [0, 101];
   key: SrtpKey | undefined;
   isSending = true;
+  /** The address in its descriptions, if that is not its own. */
+  shownAddress: string | undefined;
   /** The description of the other side. */
   remote = '';
   readonly heard: Buffer[] = [];
@@ -74,7 +76,7 @@ export class ScriptedAudio {
       'v=0',
       `o=- 1 ${String(++ScriptedAudio.#version)} IN IP4 ${address}`,
       's=-',
-      `c=IN IP4 ${address}`,
+      `c=IN IP4 ${this.shownAddress ?? address}`,
       't=0 0',
       `m=audio ${String(port)} ${this.key ? 'RTP/SAVP' : 'RTP/AVP'} ${this.types.join(' ')}`,
       ...this.types.map((type) => `a=rtpmap:${String(type)} ${NAMES[type] ?? 'telephone-event/8000'}`),

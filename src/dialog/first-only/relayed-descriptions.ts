@@ -1,13 +1,13 @@
 // Adapts the descriptions of a call with an agent on their way through the media relay. The relay keeps the agent's
 // session as it is, and the other endpoint gets what an agent that takes every offer would have written.
 
-import { agreedCodec, asAnswer, asOffer, audioStreamOf, parseStreams } from '../../sip/index.ts';
+import { agreedCodec, asAnswer, asOffer, audioStreamOf, codecsOf, parseStreams } from '../../sip/index.ts';
 import { otherLeg, type DialogRecord, type LegIndex } from '../record/record.ts';
 import type { DescriptionRole } from '../sdp/description-role.ts';
 import { isAssumed } from './assumed-offer.ts';
 import {
+  audioOf,
   directionIn,
-  typeOf,
   withDirection,
   withEventsOf,
   withOnlyCodec,
@@ -112,9 +112,16 @@ function withLaterStreams(sdp: string, known: string): string {
  * relay would choose other numbers than the endpoint knows.
  */
 function lackingIn(offer: string, codecs: readonly string[], known: string): string[] {
-  return codecs
-    .filter((codec) => Number(typeOf(known, codec)) < FIRST_UNASSIGNED && typeOf(offer, codec) === undefined)
-    .map(nameOf);
+  const lowered = (names: readonly string[]): string[] => names.map((name) => name.toLowerCase());
+  const [wanted, offered] = [lowered(codecs), lowered(audioStreamOf(offer).codecs)];
+  return codecsOf(audioOf(known)?.text ?? '')
+    .filter(
+      ({ name, type }) =>
+        Number(type) < FIRST_UNASSIGNED &&
+        wanted.includes(name.toLowerCase()) &&
+        !offered.includes(name.toLowerCase()),
+    )
+    .map(({ name }) => nameOf(name));
 }
 
 function nameOf(codec: string): string {

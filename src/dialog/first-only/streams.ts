@@ -1,7 +1,7 @@
 // Edits of session descriptions by which the pod makes an agent's only description fit the offers of the other endpoint.
 
 import {
-  audioStreamOf,
+  codecsOf,
   directionOf,
   dynamicTypesOf,
   formatsOf,
@@ -62,23 +62,15 @@ function declined(stream: string, session: string): string {
 
 /** The payload type of a codec, such as PCMA/8000, in the audio of a description. */
 export function typeOf(sdp: string, codec: string): string | undefined {
-  const audio = audioOf(sdp)?.text ?? '';
-  return codec === ''
-    ? undefined
-    : formatsOf(audio).find((type) => codecOf(audio, type) === codec.toLowerCase());
-}
-
-/** The codec of a payload type in lower case; '' for a format that only accompanies a codec, such as DTMF. */
-function codecOf(audio: string, type: string): string {
-  const others = new Set(formatsOf(audio).filter((each) => each !== type));
-  return audioStreamOf(`v=0\r\n${withoutTypes(audio, others)}`).codecs[0]?.toLowerCase() ?? '';
+  return codecsOf(audioOf(sdp)?.text ?? '').find(({ name }) => name.toLowerCase() === codec.toLowerCase())
+    ?.type;
 }
 
 /** A description without any other codec; unchanged if it lacks this one. */
 export function withOnlyCodec(sdp: string, codec: string): string {
   const [audio, kept] = [audioOf(sdp)?.text, typeOf(sdp, codec)];
   if (audio === undefined || kept === undefined) return sdp;
-  const others = formatsOf(audio).filter((type) => type !== kept && codecOf(audio, type) !== '');
+  const others = codecsOf(audio).flatMap(({ type }) => (type === kept ? [] : type));
   return sdp.replace(audio, () => withoutTypes(audio, new Set(others)));
 }
 
