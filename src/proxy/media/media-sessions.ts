@@ -226,7 +226,9 @@ export class MediaSessions {
     const leg = record.legs[from];
     const open = call.relayedOffer;
     const role = descriptionRole(record, from, message, open?.from);
-    if (role === undefined || (original === leg.sdpOriginal && !open)) {
+    // What stands for an agent's description may mirror a hold, which its own offer must not repeat (RFC 6337 §5.3).
+    const isKnown = original === leg.sdpOriginal && !open && !(leg.firstOnly && role === 'offer');
+    if (role === undefined || isKnown) {
       use(withDescription(message, leg.sdpReceived || original));
       return;
     }

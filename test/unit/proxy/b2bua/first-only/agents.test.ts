@@ -206,6 +206,13 @@ describe('an agent with offers: FirstOnly', () => {
     ]);
   });
 
+  test('repeats its unchanged offer during a hold without the mirror of that hold', () => {
+    const pod = new AgentCall();
+    pod.ask('INVITE', HOLD);
+    pod.serverSends(ONE, 'INVITE', { sdp: sdpAt(ONE) }, 5);
+    expect(directionOf(pod.sentTo(CALLER.address, 'INVITE')[0].body)).toBe('sendrecv');
+  });
+
   test('is replaced during a hold by an agent that is offered no hold, and gets no request at its end', () => {
     const pod = new AgentCall();
     pod.ask('INVITE', HOLD);
