@@ -1,5 +1,5 @@
 import { afterAll, afterEach, beforeAll, describe, expect, test } from '@jest/globals';
-import { audioStreamOf, directionOf, H, type HeaderLine } from '../../src/sip/index.ts';
+import { audioStreamOf, directionOf, H, type HeaderLine, type SipMessage } from '../../src/sip/index.ts';
 import { at } from '../../workbench/free-network.ts';
 import { hostPort } from '../../workbench/phones/phone-address.ts';
 import { startRelays, useRelays, type MediaRelay } from '../../workbench/static/media-relay.ts';
@@ -27,7 +27,9 @@ function headersFor(media: string): HeaderLine[] {
   return media === 'SRTP' ? [['X-Secure', 'yes']] : [];
 }
 
-(relaysThere() ? describe : describe.skip)('an agent with offers: FirstOnly behind rtpengine', () => {
+const isEquipped = relaysThere() && sippThere() && isBaresipThere();
+
+(isEquipped ? describe : describe.skip)('an agent with offers: FirstOnly behind rtpengine', () => {
   const closing: (() => unknown)[] = [];
   const ofTest: (() => unknown)[] = [];
   let livePod = 0;
@@ -161,6 +163,12 @@ function headersFor(media: string): HeaderLine[] {
     await offer(ofCarrier.describe(), 'UPDATE');
   }
 
+  async function answerInPrack(offered: SipMessage): Promise<void> {
+    const rack: HeaderLine = [H.RAck, `${offered.get(H.RSeq)} ${String(offered.cseq)} INVITE`];
+    expect((await carrier.ask('PRACK', { body: ofCarrier.describe(), headers: [rack] })).status).toBe(200);
+    expect((await carrier.next(200, 'INVITE')).body).toBe('');
+  }
+
   async function hangUp(side: Side): Promise<void> {
     expect((await carrier.ask('BYE')).status).toBe(200);
     expect([...new Set(agent.methods)]).toEqual(side === 'to' ? ['INVITE', 'ACK', 'BYE'] : ['BYE']);
@@ -204,7 +212,7 @@ function headersFor(media: string): HeaderLine[] {
         .describe()
         .replace('SAVP', 'AVP')
         .replace(/a=crypto.*\r\n/, '');
-      if (ofCarrier.key) expect((await carrier.ask('INVITE', { body: plain })).status).toBe(488);
+      expect((await carrier.ask('INVITE', { body: plain })).status).toBe(ofCarrier.key ? 488 : 200);
       await bothHear('after the refusals');
 
       ofCarrier.types = [8, 100];
@@ -231,11 +239,7 @@ function headersFor(media: string): HeaderLine[] {
       ofCarrier.remote = offered.body;
       expect(audioStreamOf(offered.body).codecs).toEqual(['PCMU/8000', 'PCMA/8000', 'G722/8000']);
       if (method === 'PRACK') {
-        const rack: HeaderLine = [H.RAck, `${offered.get(H.RSeq)} ${String(offered.cseq)} INVITE`];
-        expect((await carrier.ask('PRACK', { body: ofCarrier.describe(), headers: [rack] })).status).toBe(
-          200,
-        );
-        expect((await carrier.next(200, 'INVITE')).body).toBe('');
+        await answerInPrack(offered);
       }
       carrier.send('ACK', { body: method === 'ACK' ? ofCarrier.describe() : '' }, offered.cseq);
       await bothHear('at first');
@@ -269,7 +273,7 @@ function headersFor(media: string): HeaderLine[] {
     TIMEOUT_MS,
   );
 
-  (sippThere() ? test : test.skip).each(['UDP', 'TCP'] as const)(
+  test.each(['UDP', 'TCP'] as const)(
     'sipp over %s sends no offer, holds, and refreshes by UPDATE',
     async (transport) => {
       await open();
@@ -298,7 +302,7 @@ function headersFor(media: string): HeaderLine[] {
     TIMEOUT_MS,
   );
 
-  (isBaresipThere() ? test : test.skip).each(['udp', 'tcp'])(
+  test.each(['udp', 'tcp'])(
     'baresip over %s hears the agent again after its hold',
     async (transport) => {
       await open();
@@ -354,7 +358,7 @@ function headersFor(media: string): HeaderLine[] {
       ofCarrier.shownAddress = at(network, 49, 0).address;
       await talk('to');
       await bothHear('at first');
-      await offer(ofCarrier.describe('inactive'));
+      expect(directionOf(await offer(ofCarrier.describe('inactive')))).toBe('inactive');
       await offer(ofCarrier.describe());
       await bothHear('after the hold');
       await hangUp('to');

@@ -214,8 +214,8 @@ export class ScriptedParty {
   }
 
   #receive(message: SipMessage): void {
-    const { callId, contact, from, isRequest, method, status, to, toTag } = message;
-    if (isRequest && method === 'INVITE' && toTag === '' && callId !== this.#dialog.callId) {
+    const { callId, contact, from, isRequest, status, to, toTag } = message;
+    if (message.text.startsWith('INVITE') && toTag === '' && callId !== this.#dialog.callId) {
       this.got = [];
       this.#dialog = { callId, from: withTag(to, this.#tag), to: from, uri: '' };
     }

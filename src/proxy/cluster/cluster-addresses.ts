@@ -102,9 +102,8 @@ export class ClusterAddresses {
   }
 
   /** Stores the addresses and the time that another pod has sent. */
-  learn(from: string, { addresses, clock, level = 0, others }: Omit<Announcement, 'kind'>): void {
-    if (level < MESSAGE_LEVEL) this.#older.add(from);
-    else this.#older.delete(from);
+  learn(from: string, { addresses, clock, level, others }: Omit<Announcement, 'kind'>): void {
+    this.#noteLevel(from, level);
     if (clock) this.#parts.runtime.clock.compare(clock);
     const nowMs = this.#parts.monotonicMs();
     for (const { address, ageMs } of [...addresses.map((address) => ({ address, ageMs: 0 })), ...others]) {
@@ -126,6 +125,11 @@ export class ClusterAddresses {
     const { mesh } = this.#parts;
     if (this.#older.size === 0) return undefined;
     return [...mesh.alivePods(), ...mesh.silentPods()].find((pod) => this.#older.has(pod));
+  }
+
+  #noteLevel(pod: string, level = 0): void {
+    if (level < MESSAGE_LEVEL) this.#older.add(pod);
+    else this.#older.delete(pod);
   }
 
   #notePod(address: string, pod: string): void {

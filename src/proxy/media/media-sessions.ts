@@ -11,6 +11,7 @@ import {
   otherLeg,
   type DialogRecord,
   type FirstOnly,
+  type Leg,
   type LegIndex,
   type MediaSession,
 } from '../../dialog/record/record.ts';
@@ -116,7 +117,7 @@ export class MediaSessions {
     const isLate = isAssumed(given) || sdpOf(invite) === '';
     const isSame = !firstOnly === !legs[1].firstOnly && this.commands.needSameOffer(legs[1], callee);
     const needsOffer = isLate
-      ? (firstOnly !== undefined) !== isAssumed(given) || (isAssumed(given) && !isSame)
+      ? changesAssumption(given, firstOnly, isSame)
       : given !== '' && !isSame && streamsIn(invite) !== '';
     legs[1].firstOnly = firstOnly;
     if (!media || !needsOffer) {
@@ -226,9 +227,7 @@ export class MediaSessions {
     const leg = record.legs[from];
     const open = call.relayedOffer;
     const role = descriptionRole(record, from, message, open?.from);
-    // What stands for an agent's description may mirror a hold, which its own offer must not repeat (RFC 6337 §5.3).
-    const isKnown = original === leg.sdpOriginal && !open && !(leg.firstOnly && role === 'offer');
-    if (role === undefined || isKnown) {
+    if (role === undefined || (!open && isRepeated(leg, original, role))) {
       use(withDescription(message, leg.sdpReceived || original));
       return;
     }
@@ -429,6 +428,16 @@ export class MediaSessions {
     if (offer) legs[offer.from].sdpOriginal = flat(offer.original);
     legs[from].sdpOriginal = flat(original);
   }
+}
+
+/** Whether the relay needs another offer for the next callee of a caller that has made none. Only an agent gets one. */
+function changesAssumption(given: string, firstOnly: FirstOnly | undefined, isSameCallee: boolean): boolean {
+  return isAssumed(given) ? !isSameCallee : firstOnly !== undefined;
+}
+
+/** Whether the relay's last version of a description still holds. That of an agent may mirror a hold, which its offer must not (RFC 6337 §5.3). */
+function isRepeated({ firstOnly, sdpOriginal }: Leg, sdp: string, role: Description['role']): boolean {
+  return sdp === sdpOriginal && !(firstOnly && role === 'offer');
 }
 
 /** The offer or answer in a message; '' if it has no stream, as in calls that a third party sets up (RFC 3725 §4.4). */

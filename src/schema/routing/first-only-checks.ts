@@ -7,8 +7,8 @@ import type { DraftRoute, DraftRouting } from './routing-draft.ts';
 /** Reports routes without rtpengine that carry calls to or from a target with `endpoints.offers: FirstOnly`. */
 export function checkFirstOnly(routing: DraftRouting, root: DocumentPosition): void {
   const { routes = [], targets = [] } = routing;
-  const agents = targets.flatMap(
-    (target) => (target?.endpoints?.offers === 'FirstOnly' && target.name) || [],
+  const agents = targets.flatMap((target) =>
+    target?.endpoints?.offers === 'FirstOnly' ? (target.name ?? []) : [],
   );
   if (agents.length === 0) return;
   const [known, calledBy, senders] = [byName(targets), calledTargets(targets), listenersByTarget(routing)];
@@ -25,14 +25,19 @@ export function checkFirstOnly(routing: DraftRouting, root: DocumentPosition): v
     );
   };
   for (const [route, at] of root.key('routes').each(routes)) {
-    // A registrar calls its phones through the relays of their REGISTER's route.
-    const hasCalls =
-      placesCalls(route) ||
-      (route.match?.methods?.includes('REGISTER') === true && agents.includes(route.to ?? ''));
-    const name = hasCalls && lacksRtpengine(route) && agents.find(carries.bind(undefined, route));
+    const name =
+      hasCalls(route, agents) && lacksRtpengine(route) && agents.find(carries.bind(undefined, route));
     if (!name || at.key('media').hasProblem()) continue;
     const why = `target ${name} has endpoints.offers: FirstOnly, so its calls need rtpengine`;
     if (route.media === undefined) at.key('media').missing(`${why}: name a target with mediaRelays`);
     else at.key('media').conflict(`names RTPProxy, but ${why}`);
   }
+}
+
+/** A registrar calls its phones through the relays of their REGISTER's route. */
+function hasCalls(route: DraftRoute, agents: readonly string[]): boolean {
+  return (
+    placesCalls(route) ||
+    (route.match?.methods?.includes('REGISTER') === true && agents.includes(route.to ?? ''))
+  );
 }

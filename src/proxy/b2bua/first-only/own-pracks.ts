@@ -25,7 +25,6 @@ export class OwnPracks {
 
   /** Sends the PRACK of a response if it needs one; false for a retransmission. The record must describe its early dialog. */
   acknowledge(call: Call, response: SipMessage): boolean {
-    if (!call.record.legs[0].firstOnly) return true;
     const { cseq, toTag } = response;
     const rseq = Number(response.get(H.RSeq));
     if (!Number.isInteger(rseq) || toTag === '') return true;

@@ -5,6 +5,7 @@ import type { Runtime } from '../../base/runtime.ts';
 import type { Call } from '../../calls/call.ts';
 import type { ServerHandle } from '../../transactions/handles.ts';
 import type { Transactions } from '../../transactions/transactions.ts';
+import type { OwnPracks } from './own-pracks.ts';
 
 /** How long a response is retransmitted, in multiples of T1. An agent would not wait much longer for the ACK of its 2xx. */
 const REPEATS_FOR = 15;
@@ -21,6 +22,7 @@ interface Sequence {
 }
 
 export interface ReliableResponsesParts {
+  readonly ownPracks: OwnPracks;
   readonly runtime: Runtime;
   readonly transactions: Transactions;
 }
@@ -32,6 +34,11 @@ export class ReliableResponses {
 
   constructor(parts: ReliableResponsesParts) {
     this.#parts = parts;
+  }
+
+  /** Takes a provisional response of the callee, which gets a PRACK if the caller is an agent; false for a retransmission. */
+  receive(call: Call, response: SipMessage): boolean {
+    return !call.record.legs[0].firstOnly || this.#parts.ownPracks.acknowledge(call, response);
   }
 
   /** Whether a response has to wait for a PRACK. Of those that wait, only the most important one is given to `user` again. */
@@ -47,12 +54,20 @@ export class ReliableResponses {
 
   /** Sends a provisional response, which `write` turns into that for the caller. Only that of an agent is made reliable. */
   send(call: Call, server: ServerHandle, given: SipMessage, write: (response: SipMessage) => string): void {
+    const { legs } = call.record;
+    if (legs[1].firstOnly && !legs[0].firstOnly && lists(server.request, H.Require, '100rel'))
+      this.#sendReliably(call, server, given, write);
+    else this.#parts.transactions.respond(server, given.status, write(given));
+  }
+
+  #sendReliably(
+    call: Call,
+    server: ServerHandle,
+    given: SipMessage,
+    write: (response: SipMessage) => string,
+  ): void {
     const { runtime, transactions } = this.#parts;
     const { legs } = call.record;
-    if (!legs[1].firstOnly || legs[0].firstOnly || !lists(server.request, H.Require, '100rel')) {
-      transactions.respond(server, given.status, write(given));
-      return;
-    }
     const sequence = this.#sequences.get(call) ?? newSequence(runtime);
     this.#sequences.set(call, sequence);
     const isDescribed = sequence.describedIn === given.toTag;

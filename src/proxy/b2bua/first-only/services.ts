@@ -8,17 +8,16 @@ import { ReliableResponses } from './reliable-responses.ts';
 /** What the pod does in the place of an agent: a server whose target has `endpoints.offers: FirstOnly`. */
 export interface FirstOnlyServices {
   readonly agentRequests: AgentRequests;
-  readonly ownPracks: OwnPracks;
   readonly reliableResponses: ReliableResponses;
 }
 
 export function buildFirstOnly(given: Core): FirstOnlyServices {
-  const reliableResponses = new ReliableResponses(given);
+  const reliableResponses = new ReliableResponses({ ...given, ownPracks: new OwnPracks(given) });
   const parts = {
     ...given,
     agentOffers: new AgentOffers(given),
     agentSounds: new AgentSounds(given),
     reliableResponses,
   };
-  return { agentRequests: new AgentRequests(parts), ownPracks: new OwnPracks(given), reliableResponses };
+  return { agentRequests: new AgentRequests(parts), reliableResponses };
 }

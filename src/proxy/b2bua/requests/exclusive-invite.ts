@@ -105,6 +105,11 @@ export class ExclusiveInvite {
     this.#afterClaim(run);
   }
 
+  /** Keeps other pods from taking a copy of the INVITE after its transaction has ended. */
+  reserve(): void {
+    this.#parts.claims.reserve(this.#start.server.key);
+  }
+
   /**
    * Calls `run` when a final response of the callee may be passed on. Without the lease, the INVITE is claimed first,
    * since another pod may have taken the call over.

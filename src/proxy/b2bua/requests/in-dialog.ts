@@ -1,31 +1,23 @@
-import { isAckForPod } from '../../../dialog/first-only/agent-legs.ts';
-import { applyRequest } from '../../../dialog/record/apply.ts';
-import { hasReferrerLeft } from '../../../dialog/record/either-leg.ts';
-import { forwardRequest } from '../../../dialog/messages/forward-request.ts';
-import { withBranch } from '../../../dialog/addresses/hop.ts';
 import { ANY_REFER, legOfRequest } from '../../../dialog/messages/in-dialog-check.ts';
 import { allows } from '../../../dialog/record/peer-capabilities.ts';
 import { otherLeg, type LegIndex } from '../../../dialog/record/record.ts';
 import { noteRemoteCSeq } from '../../../dialog/messages/skipped-cseqs.ts';
-import { keyPressIn, MAGIC_COOKIE, type SipMessage } from '../../../sip/index.ts';
+import { keyPressIn, type SipMessage } from '../../../sip/index.ts';
 import type { Runtime } from '../../base/runtime.ts';
 import type { Call } from '../../calls/call.ts';
 import type { CallWriter } from '../../calls/call-writer.ts';
-import type { OwedAnswers } from '../../calls/delivery/owed-answers.ts';
 import type { OwedResponses } from '../../calls/delivery/owed-responses.ts';
 import type { ReplacedCalls } from '../../calls/replaced-calls.ts';
 import type { GatewayPods } from '../../cluster/reach/gateway-pods.ts';
-import type { MeshView } from '../../cluster/mesh-view.ts';
 import type { MediaSessions } from '../../media/media-sessions.ts';
-import type { NextHops } from '../../routing/next-hop/next-hop.ts';
 import type { FormerLegs } from '../../calls/leg-swap/former-legs.ts';
 import type { ServerHandle } from '../../transactions/handles.ts';
-import { requestHash } from '../../transactions/request-hash.ts';
 import type { Transactions } from '../../transactions/transactions.ts';
-import { sourceOf, type Flow, type Send } from '../../transport/flow.ts';
+import type { Flow } from '../../transport/flow.ts';
 import type { KnownTargets } from '../../transport/known-targets.ts';
 import type { Listeners } from '../../transport/listeners.ts';
 import type { AgentRequests } from '../first-only/agent-requests.ts';
+import type { Acks } from './acks.ts';
 import type { InDialogExchange } from './in-dialog-exchange.ts';
 import { type ExchangeStart, type OtherDelivery } from './in-dialog-exchange.ts';
 import type { ListenerMoves } from './listener-moves.ts';
@@ -41,6 +33,7 @@ import type { ReconnectedCallers } from './reconnected-callers.ts';
 const TRYING_MS = 200;
 
 export interface InDialogParts {
+  readonly acks: Acks;
   readonly agentRequests: AgentRequests;
   readonly consents: ConsentTaker;
   readonly formerLegs: FormerLegs;
@@ -49,16 +42,12 @@ export interface InDialogParts {
   readonly listenerMoves: ListenerMoves;
   readonly listeners: Listeners;
   readonly media: MediaSessions;
-  readonly mesh: MeshView;
   readonly newExchange: (start: ExchangeStart) => InDialogExchange;
-  readonly nextHops: NextHops;
-  readonly owedAnswers: OwedAnswers;
   readonly owedResponses: OwedResponses;
   readonly reconnected: ReconnectedCallers;
   readonly referrals: ReferTaker;
   readonly replaced: ReplacedCalls;
   readonly responder: Responder;
-  readonly send: Send;
   readonly transactions: Transactions;
   readonly writer: CallWriter;
 }
@@ -66,7 +55,7 @@ export interface InDialogParts {
 /** A request of one of the endpoints. */
 type OwnRequest = ReceivedRequest & { readonly from: LegIndex };
 
-/** Takes the requests inside dialogs: refuses those that may not pass, passes on each ACK, and starts an exchange for any other. */
+/** Takes the requests inside dialogs: refuses those that may not pass, and starts an exchange for any other but an ACK. */
 export class InDialogRequests {
   readonly #runtime: Runtime;
   readonly #parts: InDialogParts;
@@ -88,7 +77,7 @@ export class InDialogRequests {
       call.rehomed?.requested(from, request, flow);
     }
     if (request.method === 'ACK') {
-      if (from !== undefined) this.#acknowledge(call, from, request, flow);
+      if (from !== undefined) this.#parts.acks.receive(call, from, request, flow);
       else this.#runtime.metrics.drops.inc({ reason: 'stray_ack' });
       return;
     }
@@ -170,34 +159,6 @@ export class InDialogRequests {
         call.outbox.after<string | undefined>(replaced.translate.bind(replaced, translated), (referTo) => {
           start(referTo ?? referrals.referToFor(call, from, translated));
         });
-    });
-  }
-
-  #acknowledge(call: Call, from: LegIndex, given: SipMessage, flow: Flow): void {
-    const { agentRequests, listeners, media, mesh, nextHops, writer, send } = this.#parts;
-    const translator = call.record.legs[otherLeg(from)].firstOnly ? agentRequests : media;
-    translator.translate(call, from, given, (ack) => {
-      call.outbox.after<Flow>(nextHops.ofCall.bind(nextHops, call, otherLeg(from)), (onward) => {
-        const hop = listeners.hop(onward.listener, onward.transport);
-        if (!hop) return;
-        if (from === 0) this.#parts.owedAnswers.noteAck(call);
-        // The branch is derived from the received ACK, so that the receiver recognises a retransmission
-        // (RFC 3261 §16.11).
-        const branch = MAGIC_COOKIE + requestHash(given);
-        const { applied, text } = writer.edit(call, (record) => {
-          const forwarded = forwardRequest(record, from, ack, withBranch(hop, branch));
-          const { connectedTo, isAside, peer, receiver, transport } = sourceOf(flow, record.legs[from], mesh);
-          if (!isAside) this.#parts.gateways.noteRequest(record.legs[from], flow);
-          const context = { ...forwarded, vias: [], connectedTo, isAside, peer, receiver, transport };
-          return { applied: applyRequest(record, from, ack, context), text: forwarded.text };
-        });
-        call.slot.offers?.reached(from, ack);
-        writer.saveApplied(call, applied, () => {
-          const { record } = call;
-          if (!isAckForPod(record, from, ack) && !hasReferrerLeft(record, otherLeg(from))) send(onward, text);
-          if (call.repeats) this.#parts.owedAnswers.review(call);
-        });
-      });
     });
   }
 }

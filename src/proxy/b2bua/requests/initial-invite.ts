@@ -21,13 +21,11 @@ import type { CdrWriter } from '../../cdr/cdr-writer.ts';
 import { relayOf } from '../../calls/dialog-filter.ts';
 import type { OwedAnswers } from '../../calls/delivery/owed-answers.ts';
 import type { OwnRequests } from '../../calls/own-requests.ts';
-import type { RequestClaims } from '../../calls/ringing/request-claims.ts';
 import type { RingingCall } from '../../calls/ringing/ringing-call.ts';
 import type { RingingCopies, RingingCopy } from '../../calls/ringing/ringing-copies.ts';
 import type { MediaSessions } from '../../media/media-sessions.ts';
 import type { ClientRequest, ServerHandle } from '../../transactions/handles.ts';
 import type { Transactions } from '../../transactions/transactions.ts';
-import type { OwnPracks } from '../first-only/own-pracks.ts';
 import type { ReliableResponses } from '../first-only/reliable-responses.ts';
 import { CANCELLED, NO_MEDIA_RELAY, SERVERS_FULL, unanswered } from './call-failures.ts';
 import { applyCalleeResponse } from './callee-response.ts';
@@ -48,7 +46,6 @@ import { RETRY_AFTER, type Responder } from './responder.ts';
 export interface InitialInviteParts {
   readonly calls: Calls;
   readonly cdrs: CdrWriter;
-  readonly claims: RequestClaims;
   readonly closer: CallCloser;
   readonly consents: ConsentTaker;
   readonly knownTargets: KnownTargets;
@@ -59,7 +56,6 @@ export interface InitialInviteParts {
   readonly newRecord: NewRecord;
   readonly newSearch: (start: SearchStart) => CalleeSearch;
   readonly owedAnswers: OwedAnswers;
-  readonly ownPracks: OwnPracks;
   readonly reconnected: ReconnectedCallers;
   readonly reliableResponses: ReliableResponses;
   readonly requests: OwnRequests;
@@ -269,7 +265,7 @@ export class InitialInvite implements SearchUser, Setup {
    * call that already has a CDR.
    */
   #end(given: CallEnd, text: string): void {
-    const { cdrs, claims, closer, media, ringing } = this.#parts;
+    const { cdrs, closer, media, ringing } = this.#parts;
     const { record } = this.#call;
     const end = { ...given, calleeStatusLine: this.#search?.lastFailure ?? '', invite: this.#search?.signs };
     // If the call was taken over, the CDR is a guess: the next owner may have answered it, and that pod's CDR must
@@ -282,7 +278,7 @@ export class InitialInvite implements SearchUser, Setup {
     media.end(record);
     // The INVITE stays reserved here, since its transaction ends soon after the ACK, and a stalled pod may still have a
     // copy.
-    claims.reserve(this.#server.key);
+    this.#exclusive.reserve();
   }
 
   /** Passes on a provisional response or a 2xx of the callee, after the earlier messages in the outbox. */
@@ -297,8 +293,8 @@ export class InitialInvite implements SearchUser, Setup {
   #provisional(response: SipMessage): void {
     if (!this.#parts.writer.edit(this.#call, (record) => noteEarlyDialog(this.early, record, response)))
       return;
-    const { ownPracks, reliableResponses } = this.#parts;
-    if (!ownPracks.acknowledge(this.#call, response)) return;
+    const { reliableResponses } = this.#parts;
+    if (!reliableResponses.receive(this.#call, response)) return;
     if (response.toTag !== '') this.#targets.noteRinging();
     this.#call.measure();
     this.#parts.ringing.changed(this.#copy);

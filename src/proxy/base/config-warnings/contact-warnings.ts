@@ -1,9 +1,9 @@
 import {
+  listenersByTarget,
   type ListenerConfig,
   type RouteConfig,
   type TargetConfig,
 } from '../../../schema/config/proxy-config.ts';
-import { listenersByTarget } from '../../../schema/routing/called-targets.ts';
 import { transportsWithContact } from '../contact-transports.ts';
 
 /** The settings of a listener that decide which Contact its endpoints get. */

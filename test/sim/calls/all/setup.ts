@@ -78,7 +78,7 @@ export function settingsOf(scenario: Scenario, drained = ''): Record<string, unk
         ...route,
         to: 'pbx',
         match: { methods: ['REGISTER'], requestUri: 'callee.test' },
-        ...(traits.has('firstOnly') && { media: 'relays' }),
+        ...ifFirstOnly(scenario, { media: 'relays' }),
       },
     ],
     targets: [...targetsOf(scenario, drained), ...targetsOfServers(scenario), ...peers.map(targetOf)],
@@ -87,6 +87,10 @@ export function settingsOf(scenario: Scenario, drained = ''): Record<string, unk
     ...(traits.has('maskedCallIds') && { topologyHiding: { callId: 'mask' } }),
     ...(servers === 'routed' && { sites: { reachable: ['10.0.0.0/16'] } }),
   };
+}
+
+function ifFirstOnly({ traits }: Scenario, settings: object): object {
+  return traits.has('firstOnly') ? settings : {};
 }
 
 function targetsOfServers({ traits }: Scenario): object[] {
@@ -129,7 +133,7 @@ function targetsOf(scenario: Scenario, drained: string): object[] {
     }),
     ...(traits.has('replacement') && { whenServerLost: 'Replace', whenServerDrains: 'Replace' }),
     ...(traits.has('transfers') && { transfers: 'Handle' }),
-    ...(traits.has('firstOnly') && { endpoints: { offers: 'FirstOnly' } }),
+    ...ifFirstOnly(scenario, { endpoints: { offers: 'FirstOnly' } }),
   };
   const relays = {
     name: 'relays',

@@ -33,12 +33,16 @@ export class SimRelay {
     if (command === 'delete') this.sessions.delete(id);
     if (sdp !== '') this.descriptions++;
     const profile = rest['transport-protocol'] ?? this.#profiles.get(id);
-    if (sdp.includes('m=audio 9 ')) this.#assumed.add(id);
-    const isLatched = this.#assumed.has(id) && rest['replace']?.includes('zero-address');
+    const isLatched = this.#isLatched(id, sdp, rest['replace']);
     const converted = sdp.replace(
       /(?<=^m=audio )(\S+) \S+/m,
       (_, port) => `${isLatched ? 9 : port} ${profile}`,
     );
     return encode({ result: 'ok', sdp: converted.replace(/^c=.*/m, `c=IN IP4 ${this.mediaAddress}`) });
+  }
+
+  #isLatched(id: string, sdp: string, replace = ''): boolean {
+    if (sdp.includes('m=audio 9 ')) this.#assumed.add(id);
+    return this.#assumed.has(id) && replace.includes('zero-address');
   }
 }

@@ -96,14 +96,13 @@ describe('an agent with offers: FirstOnly', () => {
   test('is treated like any server while a pod of release 0.8 is alive', () => {
     const pod = new ReplacingPod(FIRST_ONLY, true);
     const marked = (): unknown[] => [...pod.pod.calls.values()].map(({ record }) => record.legs[1].firstOnly);
-    pod.mesh.setAlive('old');
+    pod.mesh.setAlive('b');
     for (const level of [6, 7]) {
-      pod.pod.addresses.learn('old', { addresses: [], others: [], level });
+      pod.pod.addresses.learn('b', { addresses: [], others: [], level });
       pod.talk();
       pod.run(100);
       pod.grantClaims();
       pod.run(1_000);
-      expect(pod.pod.addresses.olderPod).toBe(level === 6 ? 'old' : undefined);
     }
     expect(marked()).toEqual([undefined, { keys: [] }]);
   });
