@@ -17,7 +17,10 @@ const places = [0, 1, 2].map((index) => ({
 }));
 
 if (process.pid !== 1) throw new Error('this program needs namespaces of its own');
-ip('link set lo up', ...places.map(({ http }) => `address add ${http.address}/32 dev lo`));
+ip('link set lo up', 'link add lan type bridge', 'link set lan up');
+for (const { http } of places) ip(`address add ${http.address}/24 dev lan`);
+// The API server takes its own address from the default route.
+ip('route add default via 10.0.0.1');
 const server = new ApiServerProcess();
 const [callers, callees] = await Promise.all([1, 2].map((host) => Phone.open(at(1, host, 5060))));
 const [cluster] = await Promise.all([
