@@ -176,7 +176,7 @@ spec:
                           tolerationSeconds:
                             description: Seconds that a pod stays on a node with a NoExecute taint; forever if left out. A duration from 0s to 8760h.
                             nullable: true
-                            pattern: ^[0-9.]+$|^([0-9.]+ *(m?s(ecs?)?|(milli)?seconds?|m(in(ute)?s?)?|h((ou)?rs?)?|d(ays?)?|w(eeks?)?|[a-z]*[A-Z][A-Za-z]*) *)+$
+                            pattern: ^[0-9.]+$|^([0-9.]+ *((m|milli)?s(ec(ond)?s?)?|m(in(ute)?s?)?|h((ou)?rs?)?|d(ays?)?|w(eeks?)?|[a-z]*[A-Z]\w*) *)+$
                             maxLength: 40
                             minimum: 0
                             maximum: 31536000
@@ -395,7 +395,7 @@ spec:
                         nullable: true
                         type: array
                         items:
-                          pattern: ^(((25[0-5]|2[0-4][0-9]|[01]?[0-9]?[0-9])[.]){3}(25[0-5]|2[0-4][0-9]|[01]?[0-9]?[0-9])(/0?([0-2]?[0-9]|3[0-2]))?|[0-9A-Fa-f]*:[0-9A-Fa-f:.]*(/(0?[0-9]?[0-9]|1[01][0-9]|12[0-8]))?|([A-Za-z]|[0-9]+[Xx-]|[0-9][0-9.Xx-]*[A-WYZa-wyz])[A-Za-z0-9.-]*)$
+                          pattern: ^(((25[0-5]|2[0-4]\d|[01]?\d?\d)[.]){3}(25[0-5]|2[0-4]\d|[01]?\d?\d)(/0?([0-2]?\d|3[0-2]))?|[0-9A-Fa-f]*:[0-9A-Fa-f:.]*(/(0?\d?\d|1[01]\d|12[0-8]))?|([A-Za-z]|\d+[Xx-]|\d[0-9.Xx-]*[A-WYZa-wyz])[A-Za-z0-9.-]*)$
                           maxLength: 253
                           type: string
                       accounts:
@@ -518,7 +518,7 @@ spec:
                             maxItems: 10000
                             type: array
                             items:
-                              pattern: ^(((25[0-5]|2[0-4][0-9]|[01]?[0-9]?[0-9])[.]){3}(25[0-5]|2[0-4][0-9]|[01]?[0-9]?[0-9])(/0?([0-2]?[0-9]|3[0-2]))?|[0-9A-Fa-f]*:[0-9A-Fa-f:.]*(/(0?[0-9]?[0-9]|1[01][0-9]|12[0-8]))?)$
+                              pattern: ^(((25[0-5]|2[0-4]\d|[01]?\d?\d)[.]){3}(25[0-5]|2[0-4]\d|[01]?\d?\d)(/0?([0-2]?\d|3[0-2]))?|[0-9A-Fa-f]*:[0-9A-Fa-f:.]*(/(0?\d?\d|1[01]\d|12[0-8]))?)$
                               maxLength: 49
                               type: string
                           terminatesTls:
@@ -664,7 +664,7 @@ spec:
                         type: array
                         items:
                           x-kubernetes-validations:
-                            - rule: self.matches(r"^(((25[0-5]|2[0-4][0-9]|[01]?[0-9]?[0-9])[.]){3}(25[0-5]|2[0-4][0-9]|[01]?[0-9]?[0-9])(/0?([0-2]?[0-9]|3[0-2]))?|[0-9A-Fa-f]*:[0-9A-Fa-f:.]*(/(0?[0-9]?[0-9]|1[01][0-9]|12[0-8]))?)$")
+                            - rule: self.matches(r"^(((25[0-5]|2[0-4]\d|[01]?\d?\d)[.]){3}(25[0-5]|2[0-4]\d|[01]?\d?\d)(/0?([0-2]?\d|3[0-2]))?|[0-9A-Fa-f]*:[0-9A-Fa-f:.]*(/(0?\d?\d|1[01]\d|12[0-8]))?)$")
                               message: must be an address or a network such as 10.0.0.0/8
                           maxLength: 49
                           type: string
@@ -754,7 +754,7 @@ spec:
                             nullable: true
                             type: array
                             items:
-                              pattern: ^(((25[0-5]|2[0-4][0-9]|[01]?[0-9]?[0-9])[.]){3}(25[0-5]|2[0-4][0-9]|[01]?[0-9]?[0-9])(/0?([0-2]?[0-9]|3[0-2]))?|[0-9A-Fa-f]*:[0-9A-Fa-f:.]*(/(0?[0-9]?[0-9]|1[01][0-9]|12[0-8]))?)$
+                              pattern: ^(((25[0-5]|2[0-4]\d|[01]?\d?\d)[.]){3}(25[0-5]|2[0-4]\d|[01]?\d?\d)(/0?([0-2]?\d|3[0-2]))?|[0-9A-Fa-f]*:[0-9A-Fa-f:.]*(/(0?\d?\d|1[01]\d|12[0-8]))?)$
                               maxLength: 49
                               type: string
                       to:
@@ -1145,7 +1145,7 @@ spec:
                           ringing:
                             description: Time from the INVITE until a response other than 100 Trying. A duration from 100ms to 1h.
                             nullable: true
-                            pattern: ^[0-9.]+$|^([0-9.]+ *(m?s(ecs?)?|(milli)?seconds?|m(in(ute)?s?)?|h((ou)?rs?)?|d(ays?)?|w(eeks?)?|[a-z]*[A-Z][A-Za-z]*) *)+$
+                            pattern: ^[0-9.]+$|^([0-9.]+ *((m|milli)?s(ec(ond)?s?)?|m(in(ute)?s?)?|h((ou)?rs?)?|d(ays?)?|w(eeks?)?|[a-z]*[A-Z]\w*) *)+$
                             maxLength: 40
                             minimum: 0.1
                             maximum: 3600
@@ -1153,7 +1153,7 @@ spec:
                           answer:
                             description: Time from the INVITE until the final response. A duration from 100ms to 1h.
                             nullable: true
-                            pattern: ^[0-9.]+$|^([0-9.]+ *(m?s(ecs?)?|(milli)?seconds?|m(in(ute)?s?)?|h((ou)?rs?)?|d(ays?)?|w(eeks?)?|[a-z]*[A-Z][A-Za-z]*) *)+$
+                            pattern: ^[0-9.]+$|^([0-9.]+ *((m|milli)?s(ec(ond)?s?)?|m(in(ute)?s?)?|h((ou)?rs?)?|d(ays?)?|w(eeks?)?|[a-z]*[A-Z]\w*) *)+$
                             maxLength: 40
                             minimum: 0.1
                             maximum: 3600
@@ -1161,7 +1161,7 @@ spec:
                       maxDuration:
                         description: Maximum duration of its answered calls, which then get a BYE. If a hook or `calls.maxDuration` sets a shorter limit, the shortest limit applies. A duration from 1s to 720h.
                         nullable: true
-                        pattern: ^[0-9.]+$|^([0-9.]+ *(m?s(ecs?)?|(milli)?seconds?|m(in(ute)?s?)?|h((ou)?rs?)?|d(ays?)?|w(eeks?)?|[a-z]*[A-Z][A-Za-z]*) *)+$
+                        pattern: ^[0-9.]+$|^([0-9.]+ *((m|milli)?s(ec(ond)?s?)?|m(in(ute)?s?)?|h((ou)?rs?)?|d(ays?)?|w(eeks?)?|[a-z]*[A-Z]\w*) *)+$
                         maxLength: 40
                         minimum: 1
                         maximum: 2592000
@@ -1831,7 +1831,7 @@ spec:
                           timeout:
                             description: "Time for the final response. Default: 2s. A duration from 10ms to 10s."
                             nullable: true
-                            pattern: ^[0-9.]+$|^([0-9.]+ *(m?s(ecs?)?|(milli)?seconds?|m(in(ute)?s?)?|h((ou)?rs?)?|d(ays?)?|w(eeks?)?|[a-z]*[A-Z][A-Za-z]*) *)+$
+                            pattern: ^[0-9.]+$|^([0-9.]+ *((m|milli)?s(ec(ond)?s?)?|m(in(ute)?s?)?|h((ou)?rs?)?|d(ays?)?|w(eeks?)?|[a-z]*[A-Z]\w*) *)+$
                             maxLength: 40
                             minimum: 0.01
                             maximum: 10
@@ -1877,7 +1877,7 @@ spec:
                           timeout:
                             description: "Time for the whole answer. Default: 2s. A duration from 10ms to 10s."
                             nullable: true
-                            pattern: ^[0-9.]+$|^([0-9.]+ *(m?s(ecs?)?|(milli)?seconds?|m(in(ute)?s?)?|h((ou)?rs?)?|d(ays?)?|w(eeks?)?|[a-z]*[A-Z][A-Za-z]*) *)+$
+                            pattern: ^[0-9.]+$|^([0-9.]+ *((m|milli)?s(ec(ond)?s?)?|m(in(ute)?s?)?|h((ou)?rs?)?|d(ays?)?|w(eeks?)?|[a-z]*[A-Z]\w*) *)+$
                             maxLength: 40
                             minimum: 0.01
                             maximum: 10
@@ -1964,7 +1964,7 @@ spec:
                         nullable: true
                         type: array
                         items:
-                          pattern: ^(((25[0-5]|2[0-4][0-9]|[01]?[0-9]?[0-9])[.]){3}(25[0-5]|2[0-4][0-9]|[01]?[0-9]?[0-9])(/0?([0-2]?[0-9]|3[0-2]))?|[0-9A-Fa-f]*:[0-9A-Fa-f:.]*(/(0?[0-9]?[0-9]|1[01][0-9]|12[0-8]))?)$
+                          pattern: ^(((25[0-5]|2[0-4]\d|[01]?\d?\d)[.]){3}(25[0-5]|2[0-4]\d|[01]?\d?\d)(/0?([0-2]?\d|3[0-2]))?|[0-9A-Fa-f]*:[0-9A-Fa-f:.]*(/(0?\d?\d|1[01]\d|12[0-8]))?)$
                           maxLength: 49
                           type: string
                       calledDomains:
@@ -2111,7 +2111,7 @@ spec:
                             description: "Seconds from one OPTIONS to the next. A duration from 1s to 1h. Default: 5."
                             default: 5
                             nullable: true
-                            pattern: ^[0-9.]+$|^([0-9.]+ *(m?s(ecs?)?|(milli)?seconds?|m(in(ute)?s?)?|h((ou)?rs?)?|d(ays?)?|w(eeks?)?|[a-z]*[A-Z][A-Za-z]*) *)+$
+                            pattern: ^[0-9.]+$|^([0-9.]+ *((m|milli)?s(ec(ond)?s?)?|m(in(ute)?s?)?|h((ou)?rs?)?|d(ays?)?|w(eeks?)?|[a-z]*[A-Z]\w*) *)+$
                             maxLength: 40
                             minimum: 1
                             maximum: 3600
@@ -2120,7 +2120,7 @@ spec:
                             description: "Seconds without an answer that count as a failure. 408 and 503 are failures, too. A duration from 1s to 30s. Default: 2."
                             default: 2
                             nullable: true
-                            pattern: ^[0-9.]+$|^([0-9.]+ *(m?s(ecs?)?|(milli)?seconds?|m(in(ute)?s?)?|h((ou)?rs?)?|d(ays?)?|w(eeks?)?|[a-z]*[A-Z][A-Za-z]*) *)+$
+                            pattern: ^[0-9.]+$|^([0-9.]+ *((m|milli)?s(ec(ond)?s?)?|m(in(ute)?s?)?|h((ou)?rs?)?|d(ays?)?|w(eeks?)?|[a-z]*[A-Z]\w*) *)+$
                             maxLength: 40
                             minimum: 1
                             maximum: 30
@@ -2180,7 +2180,7 @@ spec:
                           giveUpAfter:
                             description: "How long the pod looks for a new server. After that, the caller of a lost server gets a BYE, and the call of a draining server stays there. If there is a further server, a silent server is given up after 4s, and a ringing server after half of this time. Default: 10s. A duration from 1s to 5m."
                             nullable: true
-                            pattern: ^[0-9.]+$|^([0-9.]+ *(m?s(ecs?)?|(milli)?seconds?|m(in(ute)?s?)?|h((ou)?rs?)?|d(ays?)?|w(eeks?)?|[a-z]*[A-Z][A-Za-z]*) *)+$
+                            pattern: ^[0-9.]+$|^([0-9.]+ *((m|milli)?s(ec(ond)?s?)?|m(in(ute)?s?)?|h((ou)?rs?)?|d(ays?)?|w(eeks?)?|[a-z]*[A-Z]\w*) *)+$
                             maxLength: 40
                             minimum: 1
                             maximum: 300
@@ -2231,7 +2231,7 @@ spec:
                           ringing:
                             description: Time from the INVITE until a response other than 100 Trying. A duration from 100ms to 1h.
                             nullable: true
-                            pattern: ^[0-9.]+$|^([0-9.]+ *(m?s(ecs?)?|(milli)?seconds?|m(in(ute)?s?)?|h((ou)?rs?)?|d(ays?)?|w(eeks?)?|[a-z]*[A-Z][A-Za-z]*) *)+$
+                            pattern: ^[0-9.]+$|^([0-9.]+ *((m|milli)?s(ec(ond)?s?)?|m(in(ute)?s?)?|h((ou)?rs?)?|d(ays?)?|w(eeks?)?|[a-z]*[A-Z]\w*) *)+$
                             maxLength: 40
                             minimum: 0.1
                             maximum: 3600
@@ -2239,7 +2239,7 @@ spec:
                           answer:
                             description: Time from the INVITE until the final response. A duration from 100ms to 1h.
                             nullable: true
-                            pattern: ^[0-9.]+$|^([0-9.]+ *(m?s(ecs?)?|(milli)?seconds?|m(in(ute)?s?)?|h((ou)?rs?)?|d(ays?)?|w(eeks?)?|[a-z]*[A-Z][A-Za-z]*) *)+$
+                            pattern: ^[0-9.]+$|^([0-9.]+ *((m|milli)?s(ec(ond)?s?)?|m(in(ute)?s?)?|h((ou)?rs?)?|d(ays?)?|w(eeks?)?|[a-z]*[A-Z]\w*) *)+$
                             maxLength: 40
                             minimum: 0.1
                             maximum: 3600
@@ -2336,7 +2336,7 @@ spec:
                             description: "Requested duration of the registration. The target may grant another duration. The pod registers again after 50 to 90 % of the duration. A duration from 1m to 24h. Default: 600."
                             default: 600
                             nullable: true
-                            pattern: ^[0-9.]+$|^([0-9.]+ *(m?s(ecs?)?|(milli)?seconds?|m(in(ute)?s?)?|h((ou)?rs?)?|d(ays?)?|w(eeks?)?|[a-z]*[A-Z][A-Za-z]*) *)+$
+                            pattern: ^[0-9.]+$|^([0-9.]+ *((m|milli)?s(ec(ond)?s?)?|m(in(ute)?s?)?|h((ou)?rs?)?|d(ays?)?|w(eeks?)?|[a-z]*[A-Z]\w*) *)+$
                             maxLength: 40
                             minimum: 60
                             maximum: 86400
@@ -3329,7 +3329,7 @@ spec:
                     lag:
                       description: "How long DNS may lag behind the pods: the TTL, plus the time until a change is published. A pod that shuts down passes new calls on for this long. A new pod whose `advertise.hostname` has {pod} or {index} stays unready for this long. Default: 0s. A change replaces the pods. It is part of the termination grace period of a pod. A duration from 0s to 1h."
                       nullable: true
-                      pattern: ^[0-9.]+$|^([0-9.]+ *(m?s(ecs?)?|(milli)?seconds?|m(in(ute)?s?)?|h((ou)?rs?)?|d(ays?)?|w(eeks?)?|[a-z]*[A-Z][A-Za-z]*) *)+$
+                      pattern: ^[0-9.]+$|^([0-9.]+ *((m|milli)?s(ec(ond)?s?)?|m(in(ute)?s?)?|h((ou)?rs?)?|d(ays?)?|w(eeks?)?|[a-z]*[A-Z]\w*) *)+$
                       maxLength: 40
                       minimum: 0
                       maximum: 3600
@@ -3372,7 +3372,7 @@ spec:
                       description: "Age at which the operator replaces a key that it created; 0s disables that. No pod restarts, and an old key is kept while a call uses it. A duration from 0s to 8760h. Default: 0s."
                       default: 0s
                       nullable: true
-                      pattern: ^[0-9.]+$|^([0-9.]+ *(m?s(ecs?)?|(milli)?seconds?|m(in(ute)?s?)?|h((ou)?rs?)?|d(ays?)?|w(eeks?)?|[a-z]*[A-Z][A-Za-z]*) *)+$
+                      pattern: ^[0-9.]+$|^([0-9.]+ *((m|milli)?s(ec(ond)?s?)?|m(in(ute)?s?)?|h((ou)?rs?)?|d(ays?)?|w(eeks?)?|[a-z]*[A-Z]\w*) *)+$
                       maxLength: 40
                       minimum: 0
                       maximum: 31536000
@@ -3389,7 +3389,7 @@ spec:
                   description: "How long a pod that is shutting down keeps calls that no other pod can take. After that it ends them with BYE. A change replaces the pods. It is part of the termination grace period of a pod. A duration from 0s to 1h. Default: 30s."
                   default: 30s
                   nullable: true
-                  pattern: ^[0-9.]+$|^([0-9.]+ *(m?s(ecs?)?|(milli)?seconds?|m(in(ute)?s?)?|h((ou)?rs?)?|d(ays?)?|w(eeks?)?|[a-z]*[A-Z][A-Za-z]*) *)+$
+                  pattern: ^[0-9.]+$|^([0-9.]+ *((m|milli)?s(ec(ond)?s?)?|m(in(ute)?s?)?|h((ou)?rs?)?|d(ays?)?|w(eeks?)?|[a-z]*[A-Z]\w*) *)+$
                   maxLength: 40
                   minimum: 0
                   maximum: 3600
@@ -3398,7 +3398,7 @@ spec:
                   description: "How long a drained pod forwards the messages that endpoints still send to it. Endpoints retransmit a request for 32 s (64*T1). With less, rollouts take less time, and a late message may get lost. The pod stays longer while other pods still re-home its calls, until about a minute after the handover. A change replaces the pods. It is part of the termination grace period of a pod. A duration from 0s to 1m. Default: 32s."
                   default: 32s
                   nullable: true
-                  pattern: ^[0-9.]+$|^([0-9.]+ *(m?s(ecs?)?|(milli)?seconds?|m(in(ute)?s?)?|h((ou)?rs?)?|d(ays?)?|w(eeks?)?|[a-z]*[A-Z][A-Za-z]*) *)+$
+                  pattern: ^[0-9.]+$|^([0-9.]+ *((m|milli)?s(ec(ond)?s?)?|m(in(ute)?s?)?|h((ou)?rs?)?|d(ays?)?|w(eeks?)?|[a-z]*[A-Z]\w*) *)+$
                   maxLength: 40
                   minimum: 0
                   maximum: 60
@@ -3428,7 +3428,7 @@ spec:
                     callWait:
                       description: "How long calls that cannot move keep their pod from being evicted, unless the eviction comes before the operator has seen the cordon, as it usually does with `kubectl drain`. On a node that is drained, they then move even if their peer drops them. Keep it at least 3 minutes below the drain timeout of your provider. Default: 10m. A duration from 0s to 24h."
                       nullable: true
-                      pattern: ^[0-9.]+$|^([0-9.]+ *(m?s(ecs?)?|(milli)?seconds?|m(in(ute)?s?)?|h((ou)?rs?)?|d(ays?)?|w(eeks?)?|[a-z]*[A-Z][A-Za-z]*) *)+$
+                      pattern: ^[0-9.]+$|^([0-9.]+ *((m|milli)?s(ec(ond)?s?)?|m(in(ute)?s?)?|h((ou)?rs?)?|d(ays?)?|w(eeks?)?|[a-z]*[A-Z]\w*) *)+$
                       maxLength: 40
                       minimum: 0
                       maximum: 86400
@@ -3458,7 +3458,7 @@ spec:
                       description: "Maximum time that an answer waits for a standby. After that it is relayed and counted as unprotected. A busy pod spends up to 70% of this time, and at most 70ms, on batching. Raising it up to 100ms saves CPU time, but delays answers longer. A duration from 1ms to 1m. Default: 50ms."
                       default: 50ms
                       nullable: true
-                      pattern: ^[0-9.]+$|^([0-9.]+ *(m?s(ecs?)?|(milli)?seconds?|m(in(ute)?s?)?|h((ou)?rs?)?|d(ays?)?|w(eeks?)?|[a-z]*[A-Z][A-Za-z]*) *)+$
+                      pattern: ^[0-9.]+$|^([0-9.]+ *((m|milli)?s(ec(ond)?s?)?|m(in(ute)?s?)?|h((ou)?rs?)?|d(ays?)?|w(eeks?)?|[a-z]*[A-Z]\w*) *)+$
                       maxLength: 40
                       minimum: 0.001
                       maximum: 60
@@ -3477,7 +3477,7 @@ spec:
                       description: "Silence after which a pod counts as dead. A process that dies closes its connections and is detected at once. Below 1s, pauses of a busy node are taken for deaths. A change replaces the pods. Leases that were granted under the old value must run out first. A duration from 100ms to 1m. Default: 1s."
                       default: 1s
                       nullable: true
-                      pattern: ^[0-9.]+$|^([0-9.]+ *(m?s(ecs?)?|(milli)?seconds?|m(in(ute)?s?)?|h((ou)?rs?)?|d(ays?)?|w(eeks?)?|[a-z]*[A-Z][A-Za-z]*) *)+$
+                      pattern: ^[0-9.]+$|^([0-9.]+ *((m|milli)?s(ec(ond)?s?)?|m(in(ute)?s?)?|h((ou)?rs?)?|d(ays?)?|w(eeks?)?|[a-z]*[A-Z]\w*) *)+$
                       maxLength: 40
                       minimum: 0.1
                       maximum: 60
@@ -3486,7 +3486,7 @@ spec:
                       description: "Time between the detection of a death and the claim to the shards of the dead pod. A pod that was stalled or unreachable, and is heard again within this time, keeps them. A duration from 0s to 1h. Default: 0s."
                       default: 0s
                       nullable: true
-                      pattern: ^[0-9.]+$|^([0-9.]+ *(m?s(ecs?)?|(milli)?seconds?|m(in(ute)?s?)?|h((ou)?rs?)?|d(ays?)?|w(eeks?)?|[a-z]*[A-Z][A-Za-z]*) *)+$
+                      pattern: ^[0-9.]+$|^([0-9.]+ *((m|milli)?s(ec(ond)?s?)?|m(in(ute)?s?)?|h((ou)?rs?)?|d(ays?)?|w(eeks?)?|[a-z]*[A-Z]\w*) *)+$
                       maxLength: 40
                       minimum: 0
                       maximum: 3600
@@ -3504,7 +3504,7 @@ spec:
                       description: "How long a running pod may be unready before its calls are moved. A duration from 0s to 1h. Default: 5s."
                       default: 5s
                       nullable: true
-                      pattern: ^[0-9.]+$|^([0-9.]+ *(m?s(ecs?)?|(milli)?seconds?|m(in(ute)?s?)?|h((ou)?rs?)?|d(ays?)?|w(eeks?)?|[a-z]*[A-Z][A-Za-z]*) *)+$
+                      pattern: ^[0-9.]+$|^([0-9.]+ *((m|milli)?s(ec(ond)?s?)?|m(in(ute)?s?)?|h((ou)?rs?)?|d(ays?)?|w(eeks?)?|[a-z]*[A-Z]\w*) *)+$
                       maxLength: 40
                       minimum: 0
                       maximum: 3600
@@ -3525,7 +3525,7 @@ spec:
                     progressDeadline:
                       description: "How long a rollout may make no progress, or no pod may be ready, before the cluster is `Stalled`. `dns.lag`, or the grace period of a pod that is stopping, is added. The rollout still goes on when it can. Default: 10m. A duration from 30s to 24h."
                       nullable: true
-                      pattern: ^[0-9.]+$|^([0-9.]+ *(m?s(ecs?)?|(milli)?seconds?|m(in(ute)?s?)?|h((ou)?rs?)?|d(ays?)?|w(eeks?)?|[a-z]*[A-Z][A-Za-z]*) *)+$
+                      pattern: ^[0-9.]+$|^([0-9.]+ *((m|milli)?s(ec(ond)?s?)?|m(in(ute)?s?)?|h((ou)?rs?)?|d(ays?)?|w(eeks?)?|[a-z]*[A-Z]\w*) *)+$
                       maxLength: 40
                       minimum: 30
                       maximum: 86400
@@ -3644,7 +3644,7 @@ spec:
                     takeoverAfter:
                       description: "How long a site may be silent before another one takes its calls. A shorter outage of the WAN moves nothing. Default: 5s. A duration from 0s to 1h."
                       nullable: true
-                      pattern: ^[0-9.]+$|^([0-9.]+ *(m?s(ecs?)?|(milli)?seconds?|m(in(ute)?s?)?|h((ou)?rs?)?|d(ays?)?|w(eeks?)?|[a-z]*[A-Z][A-Za-z]*) *)+$
+                      pattern: ^[0-9.]+$|^([0-9.]+ *((m|milli)?s(ec(ond)?s?)?|m(in(ute)?s?)?|h((ou)?rs?)?|d(ays?)?|w(eeks?)?|[a-z]*[A-Z]\w*) *)+$
                       maxLength: 40
                       minimum: 0
                       maximum: 3600
@@ -3662,7 +3662,7 @@ spec:
                       type: array
                       items:
                         x-kubernetes-validations:
-                          - rule: self.matches(r"^(((25[0-5]|2[0-4][0-9]|[01]?[0-9]?[0-9])[.]){3}(25[0-5]|2[0-4][0-9]|[01]?[0-9]?[0-9])(/0?([0-2]?[0-9]|3[0-2]))?|[0-9A-Fa-f]*:[0-9A-Fa-f:.]*(/(0?[0-9]?[0-9]|1[01][0-9]|12[0-8]))?)$")
+                          - rule: self.matches(r"^(((25[0-5]|2[0-4]\d|[01]?\d?\d)[.]){3}(25[0-5]|2[0-4]\d|[01]?\d?\d)(/0?([0-2]?\d|3[0-2]))?|[0-9A-Fa-f]*:[0-9A-Fa-f:.]*(/(0?\d?\d|1[01]\d|12[0-8]))?)$")
                             message: must be an address or a network such as 10.0.0.0/8
                         maxLength: 49
                         type: string
@@ -3767,7 +3767,7 @@ spec:
                       description: "Maximum duration of an answered call. After that, both sides get a BYE. 0s: no limit. A duration from 0s to 720h. Default: 12h."
                       default: 12h
                       nullable: true
-                      pattern: ^[0-9.]+$|^([0-9.]+ *(m?s(ecs?)?|(milli)?seconds?|m(in(ute)?s?)?|h((ou)?rs?)?|d(ays?)?|w(eeks?)?|[a-z]*[A-Z][A-Za-z]*) *)+$
+                      pattern: ^[0-9.]+$|^([0-9.]+ *((m|milli)?s(ec(ond)?s?)?|m(in(ute)?s?)?|h((ou)?rs?)?|d(ays?)?|w(eeks?)?|[a-z]*[A-Z]\w*) *)+$
                       maxLength: 40
                       minimum: 0
                       maximum: 2592000
@@ -3775,7 +3775,7 @@ spec:
                     mediaTimeout:
                       description: "Ends a call whose media relay has got no RTP from either endpoint for this long, unless it is on hold. The pod asks the relay four times in that time. Default: never. A duration from 2s to 1h."
                       nullable: true
-                      pattern: ^[0-9.]+$|^([0-9.]+ *(m?s(ecs?)?|(milli)?seconds?|m(in(ute)?s?)?|h((ou)?rs?)?|d(ays?)?|w(eeks?)?|[a-z]*[A-Z][A-Za-z]*) *)+$
+                      pattern: ^[0-9.]+$|^([0-9.]+ *((m|milli)?s(ec(ond)?s?)?|m(in(ute)?s?)?|h((ou)?rs?)?|d(ays?)?|w(eeks?)?|[a-z]*[A-Z]\w*) *)+$
                       maxLength: 40
                       minimum: 2
                       maximum: 3600
@@ -3793,7 +3793,7 @@ spec:
                           description: "Time without a message from an endpoint after which it gets an OPTIONS request. A duration from 1s to 1h. Default: 1m."
                           default: 1m
                           nullable: true
-                          pattern: ^[0-9.]+$|^([0-9.]+ *(m?s(ecs?)?|(milli)?seconds?|m(in(ute)?s?)?|h((ou)?rs?)?|d(ays?)?|w(eeks?)?|[a-z]*[A-Z][A-Za-z]*) *)+$
+                          pattern: ^[0-9.]+$|^([0-9.]+ *((m|milli)?s(ec(ond)?s?)?|m(in(ute)?s?)?|h((ou)?rs?)?|d(ays?)?|w(eeks?)?|[a-z]*[A-Z]\w*) *)+$
                           maxLength: 40
                           minimum: 1
                           maximum: 3600
@@ -3917,7 +3917,7 @@ spec:
                       description: "Timer T1: estimated round-trip time. A message over UDP is sent again after T1. A duration from 10ms to 1m. Default: 500ms."
                       default: 500ms
                       nullable: true
-                      pattern: ^[0-9.]+$|^([0-9.]+ *(m?s(ecs?)?|(milli)?seconds?|m(in(ute)?s?)?|h((ou)?rs?)?|d(ays?)?|w(eeks?)?|[a-z]*[A-Z][A-Za-z]*) *)+$
+                      pattern: ^[0-9.]+$|^([0-9.]+ *((m|milli)?s(ec(ond)?s?)?|m(in(ute)?s?)?|h((ou)?rs?)?|d(ays?)?|w(eeks?)?|[a-z]*[A-Z]\w*) *)+$
                       maxLength: 40
                       minimum: 0.01
                       maximum: 60
@@ -3926,7 +3926,7 @@ spec:
                       description: "Timer T2: longest interval between two retransmissions. A duration from 10ms to 1m. Default: 4s."
                       default: 4s
                       nullable: true
-                      pattern: ^[0-9.]+$|^([0-9.]+ *(m?s(ecs?)?|(milli)?seconds?|m(in(ute)?s?)?|h((ou)?rs?)?|d(ays?)?|w(eeks?)?|[a-z]*[A-Z][A-Za-z]*) *)+$
+                      pattern: ^[0-9.]+$|^([0-9.]+ *((m|milli)?s(ec(ond)?s?)?|m(in(ute)?s?)?|h((ou)?rs?)?|d(ays?)?|w(eeks?)?|[a-z]*[A-Z]\w*) *)+$
                       maxLength: 40
                       minimum: 0.01
                       maximum: 60
@@ -3935,7 +3935,7 @@ spec:
                       description: "Timer T4: longest time that a message stays in the network. A duration from 10ms to 1m. Default: 5s."
                       default: 5s
                       nullable: true
-                      pattern: ^[0-9.]+$|^([0-9.]+ *(m?s(ecs?)?|(milli)?seconds?|m(in(ute)?s?)?|h((ou)?rs?)?|d(ays?)?|w(eeks?)?|[a-z]*[A-Z][A-Za-z]*) *)+$
+                      pattern: ^[0-9.]+$|^([0-9.]+ *((m|milli)?s(ec(ond)?s?)?|m(in(ute)?s?)?|h((ou)?rs?)?|d(ays?)?|w(eeks?)?|[a-z]*[A-Z]\w*) *)+$
                       maxLength: 40
                       minimum: 0.01
                       maximum: 60
@@ -3944,7 +3944,7 @@ spec:
                       description: "How long a pod that receives more than 500 messages a second collects them before it handles them. This saves up to a third of its CPU time, and delays each message by up to this time. 0s turns it off. A duration from 0s to 50ms. Default: 8ms."
                       default: 8ms
                       nullable: true
-                      pattern: ^[0-9.]+$|^([0-9.]+ *(m?s(ecs?)?|(milli)?seconds?|m(in(ute)?s?)?|h((ou)?rs?)?|d(ays?)?|w(eeks?)?|[a-z]*[A-Z][A-Za-z]*) *)+$
+                      pattern: ^[0-9.]+$|^([0-9.]+ *((m|milli)?s(ec(ond)?s?)?|m(in(ute)?s?)?|h((ou)?rs?)?|d(ays?)?|w(eeks?)?|[a-z]*[A-Z]\w*) *)+$
                       maxLength: 40
                       minimum: 0
                       maximum: 0.05
@@ -4083,7 +4083,7 @@ spec:
                       description: "How long a source is banned. A duration from 1s to 24h. Default: 5m."
                       default: 5m
                       nullable: true
-                      pattern: ^[0-9.]+$|^([0-9.]+ *(m?s(ecs?)?|(milli)?seconds?|m(in(ute)?s?)?|h((ou)?rs?)?|d(ays?)?|w(eeks?)?|[a-z]*[A-Z][A-Za-z]*) *)+$
+                      pattern: ^[0-9.]+$|^([0-9.]+ *((m|milli)?s(ec(ond)?s?)?|m(in(ute)?s?)?|h((ou)?rs?)?|d(ays?)?|w(eeks?)?|[a-z]*[A-Z]\w*) *)+$
                       maxLength: 40
                       minimum: 1
                       maximum: 86400
@@ -4110,7 +4110,7 @@ spec:
                     expires:
                       description: How long a registration lasts for a phone, if the registrar grants more. The pod answers the refreshes in between, so that phones notice a dead pod soon, without load on the registrar. Without it, a phone gets what the registrar grants. A duration from 20s to 24h.
                       nullable: true
-                      pattern: ^[0-9.]+$|^([0-9.]+ *(m?s(ecs?)?|(milli)?seconds?|m(in(ute)?s?)?|h((ou)?rs?)?|d(ays?)?|w(eeks?)?|[a-z]*[A-Z][A-Za-z]*) *)+$
+                      pattern: ^[0-9.]+$|^([0-9.]+ *((m|milli)?s(ec(ond)?s?)?|m(in(ute)?s?)?|h((ou)?rs?)?|d(ays?)?|w(eeks?)?|[a-z]*[A-Z]\w*) *)+$
                       maxLength: 40
                       minimum: 20
                       maximum: 86400
@@ -4118,7 +4118,7 @@ spec:
                     keepAlive:
                       description: Time between the OPTIONS that keep the NAT of a phone over UDP open; 20s if left out. 0 turns them off. A duration from 0s to 1h.
                       nullable: true
-                      pattern: ^[0-9.]+$|^([0-9.]+ *(m?s(ecs?)?|(milli)?seconds?|m(in(ute)?s?)?|h((ou)?rs?)?|d(ays?)?|w(eeks?)?|[a-z]*[A-Z][A-Za-z]*) *)+$
+                      pattern: ^[0-9.]+$|^([0-9.]+ *((m|milli)?s(ec(ond)?s?)?|m(in(ute)?s?)?|h((ou)?rs?)?|d(ays?)?|w(eeks?)?|[a-z]*[A-Z]\w*) *)+$
                       maxLength: 40
                       minimum: 0
                       maximum: 3600
@@ -4127,7 +4127,7 @@ spec:
                       description: "With `expires`, how long a registration shall last at the registrar. A duration from 1m to 24h. Default: 1h."
                       default: 1h
                       nullable: true
-                      pattern: ^[0-9.]+$|^([0-9.]+ *(m?s(ecs?)?|(milli)?seconds?|m(in(ute)?s?)?|h((ou)?rs?)?|d(ays?)?|w(eeks?)?|[a-z]*[A-Z][A-Za-z]*) *)+$
+                      pattern: ^[0-9.]+$|^([0-9.]+ *((m|milli)?s(ec(ond)?s?)?|m(in(ute)?s?)?|h((ou)?rs?)?|d(ays?)?|w(eeks?)?|[a-z]*[A-Z]\w*) *)+$
                       maxLength: 40
                       minimum: 60
                       maximum: 86400

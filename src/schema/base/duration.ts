@@ -15,9 +15,9 @@ const SPELLINGS: readonly (readonly [RegExp, number])[] = [
   [/^(?:w|weeks?)$/i, 7 * 24 * UNITS_MS.h],
 ];
 
-/** Regular expression (RE2) for the API server. It accepts everything that `parseDuration` does, and unknown units with a capital letter. */
+/** Regular expression (RE2) for the API server. It accepts everything that `parseDuration` does, and some unknown units. */
 export const DURATION =
-  '^[0-9.]+$|^([0-9.]+ *(m?s(ecs?)?|(milli)?seconds?|m(in(ute)?s?)?|h((ou)?rs?)?|d(ays?)?|w(eeks?)?|[a-z]*[A-Z][A-Za-z]*) *)+$';
+  '^[0-9.]+$|^([0-9.]+ *((m|milli)?s(ec(ond)?s?)?|m(in(ute)?s?)?|h((ou)?rs?)?|d(ays?)?|w(eeks?)?|[a-z]*[A-Z]\\w*) *)+$';
 const NUMBER = /^(?:\d+(?:\.\d+)?|\.\d+)$/;
 const PART = /([\d.]+) *([a-z]+) */giy;
 

@@ -167,11 +167,11 @@ export const ipAddress: Schema<string> = accepting(
 /** A literal address or a DNS name. */
 export const host: Schema<string> = accepting('an address or a host name', isHost);
 
-const OCTET = '(25[0-5]|2[0-4][0-9]|[01]?[0-9]?[0-9])';
+const OCTET = '(25[0-5]|2[0-4]\\d|[01]?\\d?\\d)';
 /** Regular expression (RE2) for the API server. It checks IPv4 addresses and all prefix lengths, but only the characters of IPv6. */
-const NETWORK = `(${OCTET}[.]){3}${OCTET}(/0?([0-2]?[0-9]|3[0-2]))?|[0-9A-Fa-f]*:[0-9A-Fa-f:.]*(/(0?[0-9]?[0-9]|1[01][0-9]|12[0-8]))?`;
+const NETWORK = `(${OCTET}[.]){3}${OCTET}(/0?([0-2]?\\d|3[0-2]))?|[0-9A-Fa-f]*:[0-9A-Fa-f:.]*(/(0?\\d?\\d|1[01]\\d|12[0-8]))?`;
 /** The same for a host name that cannot be taken for an address or a range, such as 10.0.0.x. */
-const SOURCE_NAME = '([A-Za-z]|[0-9]+[Xx-]|[0-9][0-9.Xx-]*[A-WYZa-wyz])[A-Za-z0-9.-]*';
+const SOURCE_NAME = '([A-Za-z]|\\d+[Xx-]|\\d[0-9.Xx-]*[A-WYZa-wyz])[A-Za-z0-9.-]*';
 
 /** An address, or a network in CIDR notation. */
 export const network: Schema<string> = accepting('an address or a network such as 10.0.0.0/8', isNetwork, {
