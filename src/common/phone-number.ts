@@ -1,10 +1,7 @@
 /** Shorter numbers are extensions or short codes, which have only one spelling. */
 export const MIN_PUBLIC_DIGITS = 7;
-/**
- * Spaces, dashes, dots, brackets and slashes, and the invisible marks that come along when a number is copied. Some versions of Node read
- * the dashes of Windows-1252 as controls.
- */
-const SEPARATORS = /[\s\p{Pd}\p{Cf}\u{2212}\u{96}\u{97}\u{b7}.()[\]/]/gu;
+/** Spaces, dashes, dots, brackets and slashes, and the invisible marks that come along when a number is copied. */
+const SEPARATORS = /[\s\p{Pd}\p{Cf}\u{2212}\u{b7}.()[\]/]/gu;
 /** The national prefix in `+49 (0)30`, which is not dialled from abroad. */
 const OPTIONAL_ZERO = /(?<=\d[\s.-]?)\(0\)/;
 /** An IPv4 address, or its beginning. */

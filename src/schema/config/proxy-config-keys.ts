@@ -27,7 +27,7 @@ export function keyFileOf(document: unknown, name: KeySection): string | undefin
 export function parseKeyFile(text: string, section: KeySection = 'mesh'): Parsed<readonly MeshKey[]> {
   const file = new DocumentPosition(`${section}.keyFile`);
   const keys = new Map<string | undefined, Draft<MeshKey> | undefined>();
-  for (const [index, line] of text.split('\n').entries()) {
+  for (const [index, line] of text.split(/\r\n?|\n/).entries()) {
     const content = line.trim();
     if (content === '' || content.startsWith('#')) continue;
     const at = new DocumentPosition(`${file.path} line ${index + 1}`, file.problems);

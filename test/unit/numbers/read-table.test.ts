@@ -160,7 +160,7 @@ test('rows may have long notes and padded cells', async () => {
 });
 
 test('a file is not read while the memory is short', async () => {
-  expect(await fileAt('package.json', 'n.csv', 1_000)).toEqual({ name: 'n.csv', problem: NO_MEMORY });
+  expect(await fileAt('package.json', 'n.csv', 1_000)).toEqual({ name: 'n.csv', problem: NO_MEMORY, isPostponed: true });
 });
 
 test('the keys of several ConfigMaps make one table', async () => {
