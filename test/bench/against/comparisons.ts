@@ -3,6 +3,7 @@ import type { Benchmark } from '../benchmarks.ts';
 import { REAL_LOAD, SHORT_REAL_LOAD } from '../real-calls.ts';
 import { DEFAULT_HEAP_MIB } from '../real-costs.ts';
 import { compareCallCost } from './call-cost.ts';
+import { compareDeckCheck } from './deck-check.ts';
 import { compareColdFailover, compareWarmFailover } from './failover-time.ts';
 import { compareRealCalls, compareRest } from './real-costs.ts';
 import { compareSinglePod } from './single-pod.ts';
@@ -58,6 +59,7 @@ export function comparisonsWith(revision: string, rounds: number): Benchmark[] {
       run: async (short) =>
         short ? [] : compareWarmFailover(versions, Math.min(rounds, LARGE_ROUNDS), LARGE),
     },
+    { name: 'deck', run: (short) => compareDeckCheck(versions, rounds, short ? 2_000 : 200_000) },
     { name: 'cold', run: (short) => compareColdFailover(versions, rounds, short ? 100 : 1000) },
   ];
 }
