@@ -26,8 +26,8 @@ const LINE_BREAK = /[\t\n\v\f\r]/;
 
 /** Whether a cell that reads as one prefix or number may list several. */
 export function listSignOf(cell: string, use: CellUse): ListSign {
+  if (!/\d\D+\d/.test(cell)) return undefined;
   const groups = cell.match(/\d+/g) ?? [];
-  if (groups.length < 2) return undefined;
   if (!use.isInPrefixColumn && !cell.endsWith('*')) return mayListNumbers(cell, groups) ? 'doubt' : undefined;
   if (LINE_BREAK.test(cell) || listsNeighbours(cell, groups)) return 'list';
   // A cell that begins with `+` is taken for one prefix: a country code, followed by an area code.

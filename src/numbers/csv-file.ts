@@ -207,7 +207,10 @@ export function nameOf(cell: string): string {
 
 /** The number of lines that a row takes. A cell in quotation marks may have line breaks. */
 function linesOf(cells: readonly string[]): number {
-  return cells.reduce((sum, cell) => sum + (cell.match(LINE_BREAK)?.length ?? 0), 1);
+  return cells.reduce(
+    (sum, cell) => (/[\r\n]/.test(cell) ? sum + cell.split(LINE_BREAK).length - 1 : sum),
+    1,
+  );
 }
 
 async function* piecesOf(bytes: Uint8Array): AsyncGenerator<Uint8Array> {

@@ -22,7 +22,9 @@ export function withoutLeadingZero(dialled: string): string | undefined {
 
 /** How many characters precede the asterisk of a prefix or the X of a block, if `00` counts as `+`. */
 export function prefixLength(pattern: string): number {
-  return withPlus(pattern).replace(/^\+|\*$|X/g, '').length;
+  const number = withPlus(pattern);
+  const end = number.endsWith('X') ? number.indexOf('X') : number.length - 1;
+  return number.startsWith('+') ? end - 1 : end;
 }
 
 /**

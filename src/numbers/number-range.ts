@@ -18,6 +18,8 @@ const WHOLE_DIGITS = 10;
  * must be ASCII by now.
  */
 export function rangeIn(cell: string, isPrefix: boolean): Ends | 'ambiguous' | undefined {
+  // Every range has something between its ends.
+  if (!/[^\d+]/.test(cell)) return undefined;
   const [, stem, low = '', high = '', any = ''] = IN_BRACKETS.exec(cell) ?? [];
   if (stem !== undefined) return [stem + low + '0'.repeat(any.length), stem + high + '9'.repeat(any.length)];
   const [first = '', last, ...others] = cell.split(THROUGH);

@@ -48,8 +48,9 @@ function isShortened(pattern = '', first = ''): boolean {
 }
 
 function readPrefix(cell: string): Prefixes {
-  const [, stem = '', any, end = ''] = INNER_WILDCARDS.exec(cell) ?? [];
-  if (any === undefined) return readPatterns([cell], true);
+  const wildcards = INNER_WILDCARDS.exec(cell);
+  if (!wildcards) return readPatterns([cell], true);
+  const [, stem = '', any = '', end = ''] = wildcards;
   const filled = (_: unknown, digits: number): string =>
     `${stem}${String(digits).padStart(any.length, '0')}${end}*`;
   return { patterns: Array.from({ length: 10 ** any.length }, filled), isList: true };

@@ -14,10 +14,13 @@ const OTHER_UNIT =
 export function readRate(cell: string): number | 'noRate' | 'unit' {
   const [, before = '', amount, after = ''] = AMOUNT.exec(cell) ?? [];
   if (amount === undefined) return 'noRate';
-  const isPlain = [before, after.replace(PER_MINUTE, '')].every(
-    (text) => text.trim() === '' || isCurrency(text.trim()),
-  );
+  const isPlain =
+    isCurrencyOrBlank(before) && (after === '' || isCurrencyOrBlank(after.replace(PER_MINUTE, '')));
   return isPlain ? Number(amount.replace(',', '.')) : 'unit';
+}
+
+function isCurrencyOrBlank(text: string): boolean {
+  return text.trim() === '' || isCurrency(text.trim());
 }
 
 /** Whether the name of a column of rates has a unit such as cents or seconds. */

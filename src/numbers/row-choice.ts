@@ -11,7 +11,7 @@ import { FORBIDDEN, PLAIN_TERMS, type RowTerms } from './row-terms.ts';
 
 /** A row of a table. It has terms if the table uses them. */
 export interface TermRow extends NumberRow {
-  readonly terms?: RowTerms;
+  readonly terms?: RowTerms | undefined;
 }
 
 /** The most targets that one call tries. */

@@ -69,8 +69,8 @@ class Surveyor {
   isInForce(row: TermRow): boolean {
     const { terms } = row;
     if (terms === undefined) return true;
-    for (const minute of [terms.from, terms.until])
-      if (minute > this.#minute) this.nextMinute = Math.min(this.nextMinute, minute);
+    if (terms.from > this.#minute) this.nextMinute = Math.min(this.nextMinute, terms.from);
+    if (terms.until > this.#minute) this.nextMinute = Math.min(this.nextMinute, terms.until);
     const own = this.#table
       .rowsLike(row)
       .filter((other) => other.target === row.target && termsOf(other).callers === terms.callers);

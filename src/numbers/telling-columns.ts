@@ -4,7 +4,6 @@
 import { countryCodeOf } from '../common/phone-number.ts';
 import { isUndecoded, NOT_UTF8 } from '../common/undecoded.ts';
 import { plainName } from './csv-file.ts';
-import { plainCell } from './number-cell.ts';
 import type { Header } from './table-header.ts';
 import { quoted } from './table-problems.ts';
 
@@ -47,11 +46,11 @@ export class TellingColumns {
     this.#tests = new Map(unread.map((at) => [at, testOf(plainName(names[at] ?? ''), at, header, hasRates)]));
   }
 
-  /** The problems of the columns that this row is the first to show. `number` is its number or prefix, with any country code of the config. */
+  /** The problems of the columns that this row of plain cells is the first to show. `number` is its number or prefix, with any country code of the config. */
   problemsIn(cells: readonly string[], number: string): string[] {
     const problems: string[] = [];
     for (const [at, test] of this.#tests) {
-      const cell = plainCell((cells[at] ?? '').slice(0, MAX_CELL_LENGTH));
+      const cell = (cells[at] ?? '').slice(0, MAX_CELL_LENGTH);
       const why = cell === '' ? undefined : test(cell, number);
       if (why === undefined) continue;
       this.#tests.delete(at);

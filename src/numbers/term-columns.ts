@@ -3,7 +3,6 @@ import type { RowOrder } from '../schema/routing/number-settings.ts';
 import { currenciesIn } from './currencies.ts';
 import { endOfDay, type ReadDay } from './day-cell.ts';
 import type { FileHabits } from './file-habits.ts';
-import { plainCell } from './number-cell.ts';
 import type { Oddity } from './number-table.ts';
 import { namesOtherUnit, readRate } from './rate-cell.ts';
 import { readCallers } from './row-callers.ts';
@@ -15,6 +14,21 @@ import type { Term, TermPositions } from './term-positions.ts';
 /** Cells are cut to this length, since no date or amount is longer. */
 const MAX_CELL_LENGTH = 64;
 const MAX_KNOWN_CALLERS = 64;
+
+const CLOSED_STATES = ['blocked', 'removed'] as const;
+
+/** Reads the state in a cell of the column with this name. */
+type ReadState = (cell: string, name: string) => CellState;
+
+/** The terms whose cells may name a state. */
+const STATE_READERS: readonly (readonly [Term, ReadState])[] = [
+  ['state', readStatus],
+  ['comment', readComment],
+  ['blocked', (cell) => readSwitch(cell, true)],
+  ['enabled', (cell) => readSwitch(cell, false)],
+  ['exact', (cell) => (readFlag(cell) === undefined ? 'unknown' : 'open')],
+  ['rate', (cell) => (/\d/.test(cell) || readState(cell) === 'unknown' ? 'open' : readState(cell))],
+];
 
 /** Reports a cell that is not understood. */
 export type NoteCell = (kind: Oddity['kind'], cell: string) => void;
@@ -31,7 +45,7 @@ interface TermFile {
 /** Thrown for a cell that cannot be read. */
 class CellError extends Error {}
 
-/** Reads the cells that say when and how a row applies. A row with a doubtful cell has no rate, so it is never the cheapest. */
+/** Reads the plain cells that say when and how a row applies. A row with a doubtful cell has no rate, so it is never the cheapest. */
 export class TermColumns {
   readonly positions: TermPositions;
   /** The header of the rates, if it has a unit such as cents. */
@@ -39,6 +53,7 @@ export class TermColumns {
   /** Whether some row has had an amount as its rate. */
   hasAmounts = false;
   readonly #file: TermFile;
+  readonly #stateColumns: readonly { term: Term; at: number; read: ReadState }[];
   #lastCurrency = '';
   /** A cache of parsed lists of callers. A deck repeats a few long lists in many rows. */
   readonly #callers = new BoundedMap<string, string | undefined>({ count: MAX_KNOWN_CALLERS });
@@ -48,6 +63,9 @@ export class TermColumns {
     const decides = file.order === 'Rate' && positions.reject.length === 0;
     this.positions = positions.rate.length > 1 && !decides ? { ...positions, rate: [] } : positions;
     this.#file = file;
+    this.#stateColumns = STATE_READERS.flatMap(([term, read]) =>
+      this.positions[term].map((at) => ({ term, at, read })),
+    );
     this.otherUnit = this.positions.rate.map((at) => file.names[at] ?? '').find(namesOtherUnit);
   }
 
@@ -66,7 +84,7 @@ export class TermColumns {
 
   /** Whether a row is for one number, although its column has prefixes. */
   isExact(cells: readonly string[]): boolean {
-    return readFlag(this.#cell(cells, 'exact')) === true;
+    return readFlag(cellIn(cells, this.positions.exact)) === true;
   }
 
   /** The header of the rates; '' if there are none. */
@@ -76,21 +94,22 @@ export class TermColumns {
 
   /** What the cells of a row say about its currency. */
   currencyIn(cells: readonly string[]): string {
-    const rate = this.#cell(cells, 'rate');
+    const rate = cellIn(cells, this.positions.rate);
     const unit =
       /[^\d.,]/.test(rate) && typeof readRate(rate) === 'number' ? rate.replace(/[\d.,]/g, '') : '';
-    return `${this.#cell(cells, 'currency')} ${unit}`;
+    return `${cellIn(cells, this.positions.currency)} ${unit}`;
   }
 
   /** The terms of a row, or why it has none. */
   read(cells: readonly string[], note: NoteCell): RowTerms | string {
-    if (cells.slice(this.#file.names.length).some((cell) => cell.trim() !== ''))
+    if (cells.findLastIndex((cell) => cell !== '') >= this.#file.names.length)
       return 'the row has more cells than the header: a decimal comma needs quotation marks or another delimiter';
     try {
-      const first = this.#dayIn(this.#cell(cells, 'firstDay'));
-      const last = this.#dayIn(this.#cell(cells, 'lastDay'));
-      const [from, until] = [minuteOf(first?.atMs ?? 0), last ? minuteOf(endOfDay(last)) : LAST_MINUTE];
-      const reject = statusIn(this.#cell(cells, 'reject'));
+      const first = this.#dayIn(cellIn(cells, this.positions.firstDay));
+      const last = this.#dayIn(cellIn(cells, this.positions.lastDay));
+      const from = minuteOf(first?.atMs ?? 0);
+      const until = last ? minuteOf(endOfDay(last)) : LAST_MINUTE;
+      const reject = statusIn(cellIn(cells, this.positions.reject));
       if (reject === 0) return this.#offerIn(cells, { from, until }, note);
       this.#checkContradiction(cells);
       return { ...PLAIN_TERMS, from, until, reject };
@@ -107,8 +126,8 @@ export class TermColumns {
     note: NoteCell,
   ): RowTerms {
     const states = this.#statesIn(cells);
-    const state = (['blocked', 'removed'] as const).find((each) => states.has(each)) ?? 'open';
-    const unknown = state === 'open' ? states.get('unknown') : undefined;
+    const state = CLOSED_STATES.find((each) => states[each] !== undefined) ?? 'open';
+    const unknown = state === 'open' ? states.unknown : undefined;
     if (unknown !== undefined) this.#doubtState(cells, unknown, note);
     const callers = this.#callersIn(cells, note);
     const rate = this.#rateIn(cells, state === 'open' ? note : undefined);
@@ -116,10 +135,10 @@ export class TermColumns {
       rate: unknown === undefined && callers !== undefined ? rate : Infinity,
       from,
       until,
-      weight: weightIn(this.#cell(cells, 'weight')),
+      weight: weightIn(cellIn(cells, this.positions.weight)),
       state,
       reject: 0,
-      isNew: states.has('new'),
+      isNew: states.new !== undefined,
       callers: callers ?? '',
     };
   }
@@ -130,8 +149,8 @@ export class TermColumns {
    */
   #doubtState(cells: readonly string[], cell: string, note: NoteCell): void {
     const { blocked, enabled } = this.positions;
-    const isSwitch = [...blocked, ...enabled].some((at) => plainCell(cells[at] ?? '') === cell);
-    if (isSwitch || (this.#file.order !== 'Rate' && this.#statesIn(cells, false).has('unknown')))
+    const isSwitch = [...blocked, ...enabled].some((at) => cells[at] === cell);
+    if (isSwitch || (this.#file.order !== 'Rate' && this.#statesIn(cells, false).unknown !== undefined))
       throw new CellError(
         `${quoted(cell)} is not understood as a state: write active or blocked, or list the column in columns.ignore`,
       );
@@ -140,12 +159,12 @@ export class TermColumns {
 
   /** Refuses a row that rejects if another cell says that it is switched off, or only for some callers. */
   #checkContradiction(cells: readonly string[]): void {
-    const enabled = this.#cell(cells, 'enabled');
+    const enabled = cellIn(cells, this.positions.enabled);
     const states = this.#statesIn(cells, false);
-    const off = /^(?:inactive|disabled)$/i.exec(states.get('blocked') ?? '')?.[0] ?? states.get('removed');
-    const callers = this.#cell(cells, 'callers');
+    const off = /^(?:inactive|disabled)$/i.exec(states.blocked ?? '')?.[0] ?? states.removed;
+    const callers = cellIn(cells, this.positions.callers);
     const isDisabled = this.positions.blocked.some(
-      (at) => this.#file.names[at] === 'disabled' && readFlag(plainCell(cells[at] ?? '')),
+      (at) => this.#file.names[at] === 'disabled' && readFlag(cells[at] ?? ''),
     );
     const cell = readFlag(enabled) === false ? enabled : (off ?? (isDisabled ? 'disabled' : callers));
     if (cell !== '' && (cell !== callers || readCallers(callers) !== ''))
@@ -155,29 +174,22 @@ export class TermColumns {
   }
 
   /** The states that the cells of a row name, each with a cell that names it. */
-  #statesIn(cells: readonly string[], withComments = true): Map<CellState, string> {
-    const states = new Map<CellState, string>();
-    const take = (term: Term, read: (cell: string, name: string) => CellState): void => {
-      for (const at of this.positions[term]) {
-        const cell = plainCell(cells[at] ?? '');
-        if (cell !== '') states.set(read(cell, this.#file.names[at] ?? ''), cell);
-      }
-    };
-    take('state', readStatus);
-    if (withComments) take('comment', readComment);
-    take('blocked', (cell) => readSwitch(cell, true));
-    take('enabled', (cell) => readSwitch(cell, false));
-    take('exact', (cell) => (readFlag(cell) === undefined ? 'unknown' : 'open'));
-    take('rate', (cell) => (/\d/.test(cell) || readState(cell) === 'unknown' ? 'open' : readState(cell)));
+  #statesIn(cells: readonly string[], withComments = true): Partial<Record<CellState, string>> {
+    const states: Partial<Record<CellState, string>> = {};
+    for (const { at, read, term } of this.#stateColumns) {
+      const cell = cells[at] ?? '';
+      if (cell !== '' && (withComments || term !== 'comment'))
+        states[read(cell, this.#file.names[at] ?? '')] = cell;
+    }
     return states;
   }
 
   #rateIn(cells: readonly string[], note: NoteCell | undefined): number {
     if (this.positions.rate.length === 0) return Infinity;
-    const cell = this.#cell(cells, 'rate');
+    const cell = cellIn(cells, this.positions.rate);
     const rate = readRate(cell);
     this.hasAmounts ||= rate !== 'noRate';
-    if (typeof rate === 'number') this.#checkCurrency(this.#cell(cells, 'currency'));
+    if (typeof rate === 'number') this.#checkCurrency(cellIn(cells, this.positions.currency));
     if (typeof rate === 'number')
       return this.otherUnit === undefined || this.#file.isRateNamed ? rate : Infinity;
     if (cell !== '' || this.#file.order === 'Rate') note?.(rate, cell);
@@ -197,22 +209,22 @@ export class TermColumns {
     const [at] = this.positions.callers;
     if (at === undefined) return '';
     const cell = cells[at] ?? '';
-    if (!this.#callers.has(cell)) this.#callers.set(cell, readCallers(plainCell(cell)));
+    if (!this.#callers.has(cell)) this.#callers.set(cell, readCallers(cell));
     const callers = this.#callers.get(cell);
     if (callers === undefined) note('callers', cell);
     return callers;
   }
 
-  #cell(cells: readonly string[], term: Term): string {
-    const [at] = this.positions[term];
-    return at === undefined ? '' : plainCell(cells[at] ?? '').slice(0, MAX_CELL_LENGTH);
-  }
-
   #dayIn(cell: string): Exclude<ReadDay, { problem: string }> | undefined {
-    const day = this.#file.habits.dayIn(cell);
+    const day = cell === '' ? undefined : this.#file.habits.dayIn(cell);
     if (day && 'problem' in day) throw new CellError(`${quoted(cell)} ${day.problem}`);
     return day;
   }
+}
+
+/** The cell in the first of these columns; '' if there is none. */
+function cellIn(cells: readonly string[], positions: readonly number[]): string {
+  return positions.length === 0 ? '' : (cells[positions[0] ?? 0] ?? '').slice(0, MAX_CELL_LENGTH);
 }
 
 function weightIn(cell: string): number {

@@ -10,12 +10,18 @@ import { bundleOf } from './versions.ts';
 const COUNTRY_CODES = ['33', '351', '44', '49', '55', '7', '86', '91'];
 
 /** Compares the CPU time of `rehome proxy --check` for a config with one rate deck. */
-export async function compareDeckCheck(versions: Pair<Version>, rounds: number, rows: number): Promise<Figure[]> {
+export async function compareDeckCheck(
+  versions: Pair<Version>,
+  rounds: number,
+  rows: number,
+): Promise<Figure[]> {
   const config = writeConfig(rows);
   const programs = { commit: bundleOf(versions.commit), tree: bundleOf(versions.tree) };
   const seconds: Pair<number>[] = [];
   for (let round = 0; round < rounds; round++) {
-    const pair = await inTurns(round, (side) => Promise.resolve(cpuSecondsOfCheck(programs[side], config, rows)));
+    const pair = await inTurns(round, (side) =>
+      Promise.resolve(cpuSecondsOfCheck(programs[side], config, rows)),
+    );
     seconds.push(pair);
     process.stdout.write(roundLine(round, versions, pair, 'CPU-s'));
   }
@@ -34,7 +40,9 @@ function writeConfig(rows: number): string {
   writeFileSync(join(folder, 'deck.csv'), `Destination,Prefix,Rate,Effective Date\n${lines.join('')}`);
   const config = sampleDocument({
     listeners: [{ name: 'public', bind: '127.0.0.11', sources: ['127.0.0.0/24'] }],
-    routes: [{ from: 'public', via: 'public', numbers: { decks: [{ file: 'deck.csv', target: 'carrier' }] } }],
+    routes: [
+      { from: 'public', via: 'public', numbers: { decks: [{ file: 'deck.csv', target: 'carrier' }] } },
+    ],
     targets: [{ name: 'carrier', addresses: ['127.0.0.2'] }],
   });
   writeFileSync(join(folder, 'config.json'), JSON.stringify(config));

@@ -160,7 +160,11 @@ test('rows may have long notes and padded cells', async () => {
 });
 
 test('a file is not read while the memory is short', async () => {
-  expect(await fileAt('package.json', 'n.csv', 1_000)).toEqual({ name: 'n.csv', problem: NO_MEMORY, isPostponed: true });
+  expect(await fileAt('package.json', 'n.csv', 1_000)).toEqual({
+    name: 'n.csv',
+    problem: NO_MEMORY,
+    isPostponed: true,
+  });
 });
 
 test('the keys of several ConfigMaps make one table', async () => {
