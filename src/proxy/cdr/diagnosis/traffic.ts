@@ -10,7 +10,7 @@ import { faultOf, isRepeated, type Diagnosis } from '../../../schema/reports/dia
 import type { TargetTraffic } from '../../../schema/reports/pod-report.ts';
 import type { Runtime } from '../../base/runtime.ts';
 import type { RunFacts } from '../../cluster/facts-message.ts';
-import { CALLER, CallTally, SHORT_CALL_MS, type RunStep, type TallyKey } from './call-tally.ts';
+import { CALLER, CallTally, type Figures, type RunStep, type TallyKey } from './call-tally.ts';
 import { FEW, type Example } from './step-count.ts';
 import { MAX_COUNTS, targetOf } from './step-counts.ts';
 
@@ -105,23 +105,15 @@ export class Traffic {
     tally.wentOnMs.set(next, nowMs);
   }
 
-  unanswered(callee: Callee, { diagnosis, example, hasFailed, isLast }: Unanswered): void {
-    const isFault = faultOf(diagnosis)?.namedAt === 'most';
+  unanswered(callee: Callee, invite: Unanswered): void {
+    const { diagnosis, hasFailed } = invite;
     const isAttempt = !isRepeated(diagnosis) && diagnosis !== 'interrupted';
     if (isAttempt && callee.target !== '') this.#runtime.metrics.countUnanswered(callee.target);
     for (const tally of this.#ofCallee(callee)) {
       const figures = tally.at(this.#runtime.wallMs());
       figures.closed++;
       if (hasFailed) figures.failed++;
-      if (!isAttempt) continue;
-      figures.attempts++;
-      if (!example) continue;
-      if (diagnosis !== 'cancelled') tally.faults = isFault ? tally.faults + 1 : 0;
-      if (isFault && isLast) figures.lost++;
-      if (!MISSED.has(diagnosis)) continue;
-      figures.missed++;
-      if (diagnosis === 'busy') figures.busy++;
-      tally.examples.answer = example;
+      if (isAttempt) countAttempt(tally, figures, invite);
     }
   }
 
@@ -185,6 +177,18 @@ export class Traffic {
     this.#tallies.set(flat(name), tally);
     return tally;
   }
+}
+
+function countAttempt(tally: CallTally, figures: Figures, { diagnosis, example, isLast }: Unanswered): void {
+  figures.attempts++;
+  if (!example) return;
+  const isFault = faultOf(diagnosis)?.namedAt === 'most';
+  if (diagnosis !== 'cancelled') tally.faults = isFault ? tally.faults + 1 : 0;
+  if (isFault && isLast) figures.lost++;
+  if (!MISSED.has(diagnosis)) return;
+  figures.missed++;
+  if (diagnosis === 'busy') figures.busy++;
+  tally.examples.answer = example;
 }
 
 function nameOf({ part, peer }: TallyKey): string {

@@ -323,14 +323,18 @@ export class AddressProber {
 
   #settle(probe: number, result: ProbeResult, finding: Finding, why: string): void {
     if (probe !== this.#open || !this.#probed.probe) return;
-    const { failureThreshold, successThreshold } = this.#probed.probe;
+    const settings = this.#probed.probe;
     const isServed = result === 'answered' && !UNAVAILABLE.has(finding.status);
     const isReached = isServed || this.#isUpAtGateway;
-    const isUp = isReached || (why === NO_ANSWER && this.#user.ignoresProbes());
     this.#open = undefined;
     this.#waitForNext();
     this.#note(this.#sentMs, finding);
     this.#user.settled(isReached && result === 'silent' ? 'unconfirmed' : result);
+    this.#judge(isReached || (why === NO_ANSWER && this.#user.ignoresProbes()), why, settings);
+  }
+
+  /** Changes the availability of the address after enough results in a row that contradict it. */
+  #judge(isUp: boolean, why: string, { failureThreshold, successThreshold }: TargetProbe): void {
     if (!isUp) this.#whyDown = why;
     this.#contradictions = isUp === this.#isUp ? 0 : this.#contradictions + 1;
     if (this.#contradictions < (this.#isUp ? failureThreshold : successThreshold)) return;
