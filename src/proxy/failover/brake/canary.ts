@@ -4,7 +4,7 @@ import { peerOf } from '../../../dialog/record/peer-of.ts';
 import { BOTH_LEGS, type Call } from '../../calls/call.ts';
 import { newOutcome } from '../../calls/rehoming/new-outcome.ts';
 import { DECIDING_CALLS, RESULT_WITHIN_MS, CANARY_CALLS } from '../../calls/rehoming/peer-verdicts.ts';
-import { canaryProgress } from './brake.ts';
+import { canaryProgress } from '../../calls/rehoming/brake-rules.ts';
 
 /** The peers of a call, each once. */
 export function peersOfCall({ record: { legs } }: Call): string[] {

@@ -19,7 +19,7 @@ import {
   CANARY_CALLS,
   DECIDING_CALLS,
 } from '../../calls/rehoming/peer-verdicts.ts';
-import { stoppingFault } from './brake.ts';
+import { stoppingFault } from '../../calls/rehoming/brake-rules.ts';
 import { peersOfCall } from './canary.ts';
 import { Canaries, type Load, type CanariesParts } from './canaries.ts';
 

@@ -12,7 +12,7 @@ import {
   faultText,
   RESULT_WITHIN_MS,
 } from '../../calls/rehoming/peer-verdicts.ts';
-import { canaryProgress, stoppingFault } from '../brake/brake.ts';
+import { canaryProgress, stoppingFault } from '../../calls/rehoming/brake-rules.ts';
 
 /** How long a passed canary lets the other calls of its peer move, in ms. */
 const PASSED_MS = 60_000;

@@ -1,5 +1,5 @@
 import type { RehomeOutcome } from '../../../schema/reports/rehome-outcome.ts';
-import type { DatedOutcome } from '../../calls/rehoming/peer-outcomes.ts';
+import type { DatedOutcome } from './peer-outcomes.ts';
 import {
   callsIn,
   DECIDING_CALLS,
@@ -9,7 +9,7 @@ import {
   RECENT_MS,
   REMEMBERED_MS,
   type Fault,
-} from '../../calls/rehoming/peer-verdicts.ts';
+} from './peer-verdicts.ts';
 
 // The rules of the brake, for moves to another pod and to another media relay alike.
 
