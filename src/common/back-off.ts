@@ -1,7 +1,7 @@
 const FIRST_DELAY_MS = 20;
 
 /** Exponential back-off: `firstMs`, doubled for each of the earlier attempts, but at most `limitMs`. */
-export function backOffMs(firstMs: number, earlier: number, limitMs: number = Infinity): number {
+export function backOffMs(firstMs: number, earlier: number, limitMs = Infinity): number {
   return Math.min(limitMs, firstMs * 2 ** earlier);
 }
 

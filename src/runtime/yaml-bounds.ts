@@ -1,6 +1,6 @@
 // Keeps a YAML text within the memory of the process: by its size before it is parsed, and by what its aliases expand to.
 
-import { isAlias, isCollection, isScalar, visit, type Document, type Node } from 'yaml';
+import { isCollection, isScalar, visit, type Document, type Node } from 'yaml';
 
 /** How deeply lists and maps may be nested. The limit is needed because the checks of a document are recursive. */
 const MAX_DEPTH = 64;
@@ -45,28 +45,28 @@ export class YamlBounds {
     const anchors = new Map<string, Node>();
     /** Where the last alias is. A node that is written before it is being repeated. */
     let aliasAt = 0;
+    const refusal = (node: Node, message: string): Error =>
+      new YamlRefusal(Math.max(startOf(node), aliasAt), message);
     visit(document, {
-      Node: (role, node, parents) => {
-        const [offset = 0] = node.range ?? [];
+      Alias: (_role, alias, parents) => {
+        const { source } = alias;
+        const anchor = anchors.get(source);
+        aliasAt = startOf(alias);
+        if (anchor === undefined)
+          throw refusal(alias, `*${source} is an alias without an anchor: if it is text, put it in quotes`);
+        if (parents.includes(anchor)) throw refusal(alias, `the alias *${source} is part of its own anchor`);
+        return anchor;
+      },
+      Value: (role, node, parents) => {
         const length = isScalar(node) ? (node.source?.length ?? 0) : 0;
-        const refusal = (message: string): Error => new YamlRefusal(Math.max(offset, aliasAt), message);
-        if (isAlias(node)) {
-          aliasAt = offset;
-          const anchor = anchors.get(node.source);
-          if (anchor === undefined)
-            throw refusal(`*${node.source} is an alias without an anchor: if it is text, put it in quotes`);
-          if (parents.includes(anchor)) throw refusal(`the alias *${node.source} is part of its own anchor`);
-          return anchor;
-        }
         if (role === 'key' && (isCollection(node) || length > MAX_KEY_LENGTH))
-          throw refusal(`a key must be text of at most ${MAX_KEY_LENGTH} characters`);
-        if (parents.filter(isCollection).length > MAX_DEPTH) throw refusal(TOO_DEEP);
-        if (offset < aliasAt) {
+          throw refusal(node, `a key must be text of at most ${MAX_KEY_LENGTH} characters`);
+        if (parents.filter(isCollection).length > MAX_DEPTH) throw refusal(node, TOO_DEEP);
+        if (startOf(node) < aliasAt) {
           if (++this.#aliasedValues > MAX_ALIASED_VALUES)
-            throw refusal(`aliases expand to more than ${MAX_ALIASED_VALUES} values`);
+            throw refusal(node, `aliases expand to more than ${MAX_ALIASED_VALUES} values`);
           this.#take(MARK_BYTES / 4 + length * CHARACTER_BYTES, aliasAt);
         } else if (node.anchor !== undefined) anchors.set(node.anchor, node);
-        return undefined;
       },
     });
   }
@@ -80,4 +80,8 @@ export class YamlBounds {
       `the file is too large for the ${mib} MiB of memory that are available: shorten it, for example with a number table, or add memory`,
     );
   }
+}
+
+function startOf({ range }: Node): number {
+  return range?.[0] ?? 0;
 }
