@@ -39,6 +39,7 @@ function writeConfig(rows: number): string {
   });
   writeFileSync(join(folder, 'deck.csv'), `Destination,Prefix,Rate,Effective Date\n${lines.join('')}`);
   const config = sampleDocument({
+    roster: { members: [{ pod: 'edge-0', mesh: '127.0.0.11:7946' }] },
     listeners: [{ name: 'public', bind: '127.0.0.11', sources: ['127.0.0.0/24'] }],
     routes: [
       { from: 'public', via: 'public', numbers: { decks: [{ file: 'deck.csv', target: 'carrier' }] } },
