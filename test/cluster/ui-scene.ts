@@ -23,21 +23,27 @@ for (const { http } of places) ip(`address add ${http.address}/24 dev lan`);
 ip('route add default via 10.0.0.1');
 const server = new ApiServerProcess();
 const [callers, callees] = await Promise.all([1, 2].map((host) => Phone.open(at(1, host, 5060))));
-const [cluster] = await Promise.all([
-  StaticCluster.start({
-    network: 1,
-    callees: [hostPort(callees.local)],
-    places,
-    configure: (config) => (config.failover = { suspectAfter: '6s', warmUp: false }),
-  }),
-  server.start(),
-]);
+await server.start();
 const env = { KUBECONFIG: server.address.kubeconfig };
+const kubectl = (...args: string[]) => outputOf(runTool(KUBECTL, args, { env }));
+const uids = new Map<string, string>();
+for (const { pod } of places) {
+  const options = ['--image=rehome', `--labels=${LABELS.cluster.key}=edge`, '-o=jsonpath={.metadata.uid}'];
+  uids.set(pod, await kubectl('run', pod, ...options));
+}
+const cluster = await StaticCluster.start({
+  network: 1,
+  callees: [hostPort(callees.local)],
+  places,
+  configure: (config, { pod }) => {
+    // Under an operator, the token of a pod is its uid.
+    config.http.token = uids.get(pod);
+    config.failover = { suspectAfter: '6s', warmUp: false };
+  },
+});
 
-/** Does what the operator and a kubelet would do for a pod. */
+/** Does what a kubelet does when it has started a pod. */
 async function announce({ http, pod }): Promise<void> {
-  const kubectl = (...args: string[]) => outputOf(runTool(KUBECTL, args, { env }));
-  await kubectl('run', pod, '--image=rehome', `--labels=${LABELS.cluster.key}=edge`);
   const status = JSON.stringify({ status: { podIP: http.address, podIPs: [{ ip: http.address }] } });
   await kubectl('patch', 'pod', pod, '--subresource=status', '--type=merge', '-p', status);
 }
