@@ -67,10 +67,10 @@ function sessionOf(record: DialogRecord, leg: LegIndex): string {
 }
 
 /** The relay is told that the other endpoint always sends and has DTMF, or it would play the agent neither silence nor keys. */
-function ofOtherEndpoint(record: DialogRecord, { from, role, sdp }: Given): Adapted {
+function ofOtherEndpoint(record: DialogRecord, { from, offer, role, sdp }: Given): Adapted {
   const { sdpOriginal } = record.legs[otherLeg(from)];
   const direction = directionIn(sdp);
-  const given = withDirection(withEventsOf(sdp, sdpOriginal), { ...direction, sends: true });
+  const given = withDirection(withEventsOf(sdp, offer ?? sdpOriginal), { ...direction, sends: true });
   const transcodes =
     role === 'offer' ? lackingIn(sdp, [codecOfAgent(record, otherLeg(from))], sdpOriginal) : [];
   const masks = transcodes.length > 0 ? audioStreamOf(sdp).codecs.map(nameOf) : [];
