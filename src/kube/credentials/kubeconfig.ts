@@ -2,6 +2,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
 import { KubeConfig } from '@kubernetes/client-node';
 import { parse } from 'yaml';
+import { decodeText } from '../../runtime/text-file.ts';
 import { KubeconfigError, type ApiAccess } from './access.ts';
 import { adaptCluster, adaptUser, type Cluster, type User } from './kubeconfig-adapters.ts';
 
@@ -90,7 +91,7 @@ function selectContext(files: readonly Kubeconfig[], wanted: string | undefined)
 
 /** Reads a file and makes its paths absolute. */
 function readFile(file: string): Kubeconfig {
-  const document = (parse(readFileSync(file, 'utf8')) ?? {}) as Kubeconfig;
+  const document = (parse(decodeText(readFileSync(file))) ?? {}) as Kubeconfig;
   const folder = dirname(resolve(file));
   for (const { cluster, user } of [...(document.clusters ?? []), ...(document.users ?? [])])
     for (const fields of [cluster, user, user?.exec]) makeAbsolute(fields ?? {}, folder);

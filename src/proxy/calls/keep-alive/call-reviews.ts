@@ -22,8 +22,8 @@ const NEVER = -1;
 
 /** What is done for a call at certain times. All times are by the wall clock. */
 export interface Deadlines {
-  /** Called before each round. */
-  begin(): void;
+  /** Called before each round. Returns whether the round has to review all calls. */
+  begin(): boolean;
   /** The call's next deadline; Infinity if nothing will be due without a change. */
   dueMs(call: Call, nowMs: number): number;
   /** Does what is due, as far as that is possible now. */
@@ -94,7 +94,7 @@ export class CallReviews {
   }
 
   #begin(nowMs: number): void {
-    this.#deadlines.begin();
+    if (this.#deadlines.begin()) this.reviewAll();
     for (const test of this.#affected)
       for (const call of this.#calls.values()) if (test(call)) this.#enqueue(call);
     this.#affected.clear();

@@ -7,11 +7,9 @@ import { refreshDueAtMs, sessionEndsAtMs } from '../../../dialog/session-timer.t
 import { expiresAtMs } from '../../../dialog/record/subscription.ts';
 import type { ProxyConfig } from '../../../schema/config/proxy-config.ts';
 import { formatReason } from '../../../sip/index.ts';
-import type { LiveConfig } from '../../base/live-config.ts';
 import type { Runtime } from '../../base/runtime.ts';
 import type { CallCloser, Ending } from '../ending/call-closer.ts';
 import { type Call, BOTH_LEGS } from '../call.ts';
-import type { Calls } from '../call-table.ts';
 import type { CallWriter } from '../call-writer.ts';
 import type { Liveness } from '../liveness/liveness.ts';
 import type { LostCalls } from '../ending/lost-calls.ts';
@@ -21,15 +19,13 @@ import type { GatewayPods } from '../../cluster/reach/gateway-pods.ts';
 import type { LeavingPods } from '../../cluster/leaving-pods.ts';
 import type { MeshView } from '../../cluster/mesh-view.ts';
 import type { Reconnections } from '../../cluster/flows/reconnections.ts';
-import type { ReachTable } from '../../cluster/reach/reach-table.ts';
-import type { RegisteredServers } from '../../cluster/registered-trunks/registered-servers.ts';
 import type { SiteReach } from '../../cluster/reach/site-reach.ts';
 import { offersOf } from '../rehoming/call-offers.ts';
 import type { RehomeObserver } from '../rehoming/rehome-observer.ts';
 import type { Rehoming } from '../rehoming/rehoming.ts';
 import type { NextHops } from '../../routing/next-hop/next-hop.ts';
 import type { SilentEndpoints } from '../../routing/paths/silent-endpoints.ts';
-import { CallReviews, type Deadlines } from './call-reviews.ts';
+import type { Deadlines } from './call-reviews.ts';
 import { KeepAlive, type KeepAliveParts } from './keep-alive.ts';
 import type { LostConnections } from './lost-connections.ts';
 import type { MediaWatch } from './media-watch.ts';
@@ -38,18 +34,6 @@ import type { CallChecks } from './call-checks.ts';
 
 /** Delay before the pod refreshes a session again after a failed attempt, in ms. */
 const REFRESH_RETRY_MS = 33_000;
-
-/** The sections of the config that affect deadlines, the flows of phones, or gateways. */
-const SECTIONS = [
-  'calls',
-  'listeners',
-  'rehoming',
-  'roster',
-  'routes',
-  'siteMap',
-  'sites',
-  'targets',
-] as const;
 
 const SESSION_EXPIRED: Ending = {
   cause: 'session_expired',
@@ -65,11 +49,9 @@ const NO_MEDIA: Ending = {
 };
 
 export interface CallTimerParts {
-  readonly calls: Calls;
   readonly closer: CallCloser;
   readonly config: ProxyConfig;
   readonly leaving: LeavingPods;
-  readonly live: LiveConfig;
   readonly liveness: Liveness;
   readonly gateways: GatewayPods;
   readonly lostCalls: LostCalls;
@@ -80,8 +62,6 @@ export interface CallTimerParts {
   readonly pacer: Pacer;
   readonly phoneLegs: PhoneLegs;
   readonly siteReach: SiteReach;
-  readonly reach: ReachTable;
-  readonly registered: RegisteredServers;
   readonly reconnections: Reconnections;
   readonly callChecks: CallChecks;
   readonly rehoming: Rehoming;
@@ -100,7 +80,6 @@ export class CallTimers implements Deadlines {
   readonly #keepAlive: KeepAlive;
   /** Since when this pod has owned each shard, by its wall clock. */
   readonly #owned = new Map<string, { epoch: number; sinceMs: number }>();
-  readonly #reviews: CallReviews;
   /** The calls whose BYEs wait for the pacer. */
   readonly #ending = new WeakSet<Call>();
   /** The reading of the clocks in the last round. */
@@ -118,9 +97,7 @@ export class CallTimers implements Deadlines {
   constructor(runtime: Runtime, parts: CallTimerParts) {
     this.#runtime = runtime;
     this.#parts = parts;
-    const { calls, siteReach } = parts;
-    this.#reviews = new CallReviews(runtime, calls, this);
-    this.#followSurroundings();
+    const { siteReach } = parts;
     const lost = (call: Call, ending: Ending): void => {
       if (siteReach.silenceCounts(call.record)) this.#end(call, ending);
     };
@@ -137,39 +114,19 @@ export class CallTimers implements Deadlines {
     this.#keepAlive = new KeepAlive(runtime, { ...parts, lost, refresh });
   }
 
-  start(): void {
-    this.#reviews.start();
-  }
-
-  /** Has the calls reviewed after each event outside them that may make something due. */
-  #followSurroundings(): void {
-    const { live, mesh, reach, reconnections, registered } = this.#parts;
-    const reviewAll = (): void => {
-      this.#reviews.reviewAll();
-    };
-    const hasMoved = ({ record: { legs } }: Call): boolean =>
-      reconnections.hasMoved(legs[0]) || reconnections.hasMoved(legs[1]);
-    live.onChange(SECTIONS, reviewAll);
-    mesh.onAlive(reviewAll);
-    mesh.onDeath(reviewAll);
-    mesh.onStream(reviewAll);
-    reach.onChange(reviewAll);
-    registered.onNewHolder(reviewAll);
-    reconnections.onLearnt = this.#reviews.reviewAll.bind(this.#reviews, hasMoved);
-  }
-
-  begin(): void {
+  begin(): boolean {
     const { leaving, mesh } = this.#parts;
     const { clock } = this.#runtime;
     clock.follow();
     // While a pod shuts down, the legs that have it as their gateway need another one.
-    if (this.#stamp !== clock.stamp || leaving.isAny) this.#reviews.reviewAll();
+    const areAllAffected = this.#stamp !== clock.stamp || leaving.isAny;
     this.#stamp = clock.stamp;
     for (const shard of mesh.ownedShards()) {
       const epoch = mesh.ownerOf(shard)?.epoch ?? 0;
       if (this.#owned.get(shard)?.epoch !== epoch)
         this.#owned.set(shard, { epoch, sinceMs: this.#runtime.wallMs() });
     }
+    return areAllAffected;
   }
 
   dueMs(call: Call, nowMs: number): number {

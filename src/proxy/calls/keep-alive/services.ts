@@ -1,14 +1,16 @@
 import type { Core } from '../core.ts';
 import type { RehomingServices } from '../rehoming/services.ts';
+import { CallReviews } from './call-reviews.ts';
 import { CallTimers } from './call-timers.ts';
 import { LostConnections } from './lost-connections.ts';
 import { MediaWatch } from './media-watch.ts';
 import { PhoneLegs } from './phone-legs.ts';
 import { CallChecks } from './call-checks.ts';
+import { followSurroundings } from './surroundings.ts';
 
 /** Refreshes sessions, and ends the calls that are over. */
 export interface KeepAliveServices {
-  readonly timers: CallTimers;
+  readonly timers: CallReviews;
 }
 
 type Given = Core & RehomingServices;
@@ -18,7 +20,14 @@ export function buildKeepAlive(given: Given): KeepAliveServices {
   const mediaWatch = new MediaWatch(given.config, given.media.commands, given.runtime.wallMs);
   const lostConnections = new LostConnections(given);
   const callChecks = new CallChecks(given);
-  return {
-    timers: new CallTimers(given.runtime, { ...given, lostConnections, mediaWatch, phoneLegs, callChecks }),
-  };
+  const deadlines = new CallTimers(given.runtime, {
+    ...given,
+    lostConnections,
+    mediaWatch,
+    phoneLegs,
+    callChecks,
+  });
+  const timers = new CallReviews(given.runtime, given.calls, deadlines);
+  followSurroundings(given, timers);
+  return { timers };
 }
