@@ -1,6 +1,7 @@
 import { beforeEach, describe, expect, jest, test } from '@jest/globals';
 import type { SessionTimer } from '../../../../../src/dialog/record/record.ts';
 import type { Call } from '../../../../../src/proxy/calls/call.ts';
+import { CallTimers } from '../../../../../src/proxy/calls/keep-alive/call-timers.ts';
 import { buildResponse, H, type SipMessage } from '../../../../../src/sip/index.ts';
 import { EPOCH, POD, proxyConfig, SHARD } from '../../fakes.ts';
 import { refuseToMove } from '../rehoming/refusing-caller.ts';
@@ -83,9 +84,11 @@ describe('among many calls at rest', () => {
   });
 
   test('a round looks only at the few that the sweep passes', () => {
-    const dueMs = jest.spyOn(pod.pod.timers, 'dueMs');
+    const dueMs = jest.spyOn(CallTimers.prototype, 'dueMs');
     pod.clock.advance(10 * ROUND_MS);
+    expect(dueMs).toHaveBeenCalled();
     expect(dueMs.mock.calls.length).toBeLessThan(CALLS);
+    dueMs.mockRestore();
   });
 
   test('an edit of a record brings its deadline forward', () => {
