@@ -5771,10 +5771,6 @@ spec:
         has(object.metadata.labels) && object.metadata.labels == oldObject.metadata.labels &&
         object.status.?podIPs == oldObject.status.?podIPs)
       message: the operator writes the status and the owner only of pods of SipClusters, and changes neither their labels nor their addresses
-    - expression: >-
-        request.operation != 'UPDATE' ||
-        (object.spec == oldObject.spec && object.metadata.?annotations == oldObject.metadata.?annotations)
-      message: the operator changes neither the spec nor the annotations of a pod
     - expression: variables.pods.all(each, has(each.automountServiceAccountToken) && !each.automountServiceAccountToken)
       message: the operator creates only pods without a token
     - expression: >-
@@ -5790,6 +5786,10 @@ spec:
     - expression: "[variables.accounts].all(names, names.all(name, (name in [] || request.namespace + '/' + name in [])))"
       message: "a name is not allowed: add it to policy.serviceAccounts in the Helm chart of the operator"
       messageExpression: "[variables.accounts].map(names, names.filter(name, !(name in [] || request.namespace + '/' + name in [])).join(', ')).filter(text, text != '').join(', ') + ' is not allowed: add it to policy.serviceAccounts in the Helm chart of the operator'"
+    - expression: >-
+        request.operation != 'UPDATE' ||
+        (object.spec == oldObject.spec && object.metadata.?annotations == oldObject.metadata.?annotations)
+      message: the operator changes neither the spec nor the annotations of a pod
 ---
 # The operator creates the pods of SipClusters. This keeps authors of SipClusters from using what they could not use in pods of
 # their own. The operator checks the same (src/schema/resources/cluster-policy.ts).

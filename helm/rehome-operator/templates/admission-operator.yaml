@@ -41,10 +41,6 @@ spec:
         has(object.metadata.labels) && object.metadata.labels == oldObject.metadata.labels &&
         object.status.?podIPs == oldObject.status.?podIPs)
       message: the operator writes the status and the owner only of pods of SipClusters, and changes neither their labels nor their addresses
-    - expression: >-
-        request.operation != 'UPDATE' ||
-        (object.spec == oldObject.spec && object.metadata.?annotations == oldObject.metadata.?annotations)
-      message: the operator changes neither the spec nor the annotations of a pod
     - expression: variables.pods.all(each, has(each.automountServiceAccountToken) && !each.automountServiceAccountToken)
       message: the operator creates only pods without a token
     - expression: >-
@@ -63,6 +59,10 @@ spec:
     {{- end }}
     {{- include "rehome-operator.allowedNames" (dict "value" "serviceAccounts" "allowed" $policy.serviceAccounts
           "lists" "[variables.accounts]") | nindent 4 }}
+    - expression: >-
+        request.operation != 'UPDATE' ||
+        (object.spec == oldObject.spec && object.metadata.?annotations == oldObject.metadata.?annotations)
+      message: the operator changes neither the spec nor the annotations of a pod
 ---
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicyBinding
