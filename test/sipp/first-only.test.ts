@@ -420,6 +420,28 @@ const isEquipped = relaysThere() && sippThere() && isBaresipThere();
   );
 
   test(
+    'an agent that refuses the re-INVITE for a new relay keeps its call, and the status lists the missing audio',
+    async () => {
+      await open();
+      await talk('to');
+      await agent.next('INVITE');
+      await bothHear('at first');
+      const lost = relays.find(({ at: { address } }) => ofAgent.remote.includes(`c=IN IP4 ${address}\r`));
+      await lost.kill();
+      ofTest.push(() => lost.restart());
+      agent.respond(await agent.next('INVITE'), 488);
+      const isListed = async () =>
+        (await fleet.pod(2).status()).problems
+          .concat((await fleet.pod(1).status()).problems)
+          .some(({ kind, what }) => kind === 'CallsMute' && what.includes('target agents'));
+      await until(isListed, WITHIN_MS, 'the problem CallsMute');
+      expect((await carrier.ask('BYE')).status).toBe(200);
+      expect(agent.methods).toEqual(['INVITE', 'ACK', 'INVITE', 'ACK', 'BYE']);
+    },
+    TIMEOUT_MS,
+  );
+
+  test(
     'after the loss of its relay, the agent gets one re-INVITE, which brings the audio back',
     async () => {
       await open();
