@@ -182,7 +182,10 @@ runs.each([['udp', 'current'], ['tcp', 'current'], ...(IS_NIGHTLY ? [['udp', 're
       'connects a callee once who picks up while the registered pod is frozen',
       async () => {
         const former = await holder();
-        const owner = running().find((pod) => pod !== former);
+        // A pod that has just started has no shard, and might pass the call on to the registered pod.
+        const others = running().filter((pod) => pod !== former);
+        const statuses = await Promise.all(others.map((pod) => pod.status()));
+        const owner = others.find((_, index) => statuses[index].shards.some(({ acting }) => acting));
         const before = pstn.calls.length;
         pstn.rule = ({ method, toTag }) =>
           method === 'INVITE' && toTag === ''
