@@ -16,7 +16,6 @@ const FILES = [
   'kustomize',
   `kustomize-${version}.tgz`,
   `rehome-cluster-${version}.tgz`,
-  'rehome-operator.yaml',
   `rehome-operator-${version}.tgz`,
   'sbom.spdx.json',
 ];
@@ -40,7 +39,7 @@ describe('a release', () => {
         .sort(),
     ).toEqual([...FILES].sort());
     const check = `cd ${folder} && sha256sum --check --strict SHA256SUMS`;
-    expect(await outputOf(runTool('bash', ['-c', check]))).toContain('rehome-operator.yaml: OK');
+    expect(await outputOf(runTool('bash', ['-c', check]))).toContain('install.yaml: OK');
   });
 
   test('has a kustomize base with the same objects as the plain manifest', async () => {

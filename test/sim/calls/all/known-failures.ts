@@ -20,17 +20,6 @@ interface KnownLimit {
 const KNOWN_LIMITS: readonly KnownLimit[] = [
   {
     limit:
-      'If both sides of a partition of more than 32 s answer the same INVITE, and the caller is a server that may be replaced, ' +
-      'the second call may go on at another server. Both calls are then billed, and neither CDR has `endGuessed`.',
-    cause:
-      'Nobody hears A for three minutes, from 100 ms after an INVITE, so A and B both answer it. The caller ends the dialog of A, but ' +
-      '`SenderQueues` holds that BYE for its shard, and drops it after 32 s. After the partition, the 481 of the caller counts as a ' +
-      'lost server, which is replaced. The call goes on, so `mayBeSecondAnswer` does not mark its bill.',
-    faults: 'one',
-    failures: [[270104696, 'call6', 'no call has two bills that do not say so']],
-  },
-  {
-    limit:
       'If a carrier with `register` calls another pod than the registered one over UDP, the first re-INVITE to the carrier has the ' +
       'Contact of the registered pod. If the carrier refuses or ignores a new Contact, that re-INVITE fails, and its sender may hang up.',
     cause:
@@ -40,8 +29,8 @@ const KNOWN_LIMITS: readonly KnownLimit[] = [
     failures: [
       [270104090, 'call7', 'a request is answered'],
       [270104090, 'call7', 'a call works after the healing'],
-      [270104090, 'call38', 'a request is answered'],
-      [270104090, 'call38', 'a call works after the healing'],
+      [270104090, 'call37', 'a request is answered'],
+      [270104090, 'call37', 'a call works after the healing'],
       [270104196, 'call10', 'no endpoint has to give a call up'],
       [270104196, 'call36', 'no endpoint has to give a call up'],
       [270104196, 'call38', 'no endpoint has to give a call up'],
