@@ -75,6 +75,7 @@ export class CallLoad {
   readonly #dialled: string | undefined;
   readonly #answering: Sipp;
   #calling: Sipp | undefined;
+  #isCutOff = false;
   readonly #kill = (): void => {
     this.#calling?.stop();
     this.#answering.stop();
@@ -111,6 +112,7 @@ export class CallLoad {
   /** Makes calls through a proxy, and resolves when all have ended. */
   async run(proxy: SocketAddress, perSecond: number, seconds: number, talkSeconds = 0): Promise<LoadResult> {
     const calls = Math.ceil(perSecond * seconds);
+    this.#isCutOff = false;
     this.#calling = new Sipp({
       side: 'caller',
       steps: callerSteps(talkSeconds),
@@ -122,9 +124,16 @@ export class CallLoad {
       rate: perSecond,
       timeoutS: seconds + talkSeconds + LATE_S,
     });
-    const { successful, retransmissions, unexpected } = await this.#calling.result;
+    const { successful, failed, retransmissions, unexpected } = await this.#calling.result;
     if (successful === 0) throw new Error(`no call through ${hostPort(proxy)} succeeded`);
-    return { successful, failed: calls - successful, refused: unexpected, repeats: retransmissions };
+    const counts = { successful, refused: unexpected, repeats: retransmissions };
+    return { ...counts, failed: this.#isCutOff ? failed : calls - successful };
+  }
+
+  /** Ends the current run at once. The calls that are still up count neither as successful nor as failed. */
+  cutOff(): void {
+    this.#isCutOff = true;
+    this.#calling?.stop();
   }
 
   async stop(): Promise<void> {

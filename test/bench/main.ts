@@ -15,7 +15,7 @@ async function main(): Promise<number> {
       return 0;
     }
     const { against, only } = options;
-    const benchmarks = against === undefined ? BENCHMARKS : comparisonsWith(against, options.rounds);
+    const benchmarks = against === undefined ? BENCHMARKS : comparisonsWith(against, options);
     return await runAll(choose(benchmarks, only), options);
   } catch (error) {
     if (!(error instanceof UsageError)) throw error;

@@ -5,10 +5,11 @@ export const USAGE = `npm run bench [-- options]
   --short           a quick run that shows that everything works; its figures mean little
   --only NAME       only the benchmarks whose name contains NAME: real, parse, cost, tcp, standby, overload, receiver, disk,
                     capture, routing, kill, stop, move, drain, recorded, operator, idle, growth, media, servers, sites, memory,
-                    sizing, peer, rehome; with --against: real, limit, rest, cost, single, kill, large, cold
+                    sizing, peer, rehome; with --against: real, limit, busy, long, starved, rest,
+                    cost, single, kill, large, cold
   --peer NAME       only the ratios of CPU time, with this other proxy: kamailio
   --against COMMIT  compares CPU time, memory and failover time with those of a commit, or of "last-release"
-  --rounds N        the number of rounds of --against; 10 by default, and 2 with --short
+  --rounds N        the number of rounds of --against; 10 by default, 2 with --short, and 1 for busy, long and starved
   --json FILE       also writes the results as JSON
   --help            this text
 
@@ -27,6 +28,8 @@ export interface BenchOptions {
   only: readonly string[];
   against: string | undefined;
   rounds: number;
+  /** The rounds of the comparisons in which one round takes minutes. */
+  slowRounds: number;
   json: string | undefined;
 }
 
@@ -45,7 +48,8 @@ export function readOptions(args: readonly string[]): BenchOptions {
     short,
     only: peer === undefined ? [only] : ['peer', 'rehome'],
     against,
-    rounds: roundsOf(rounds, short),
+    rounds: roundsOf(rounds, short ? SHORT_ROUNDS : ROUNDS),
+    slowRounds: roundsOf(rounds, 1),
     json,
   };
 }
@@ -81,8 +85,8 @@ function parse(args: readonly string[]) {
   }
 }
 
-function roundsOf(text: string | undefined, short: boolean): number {
-  if (text === undefined) return short ? SHORT_ROUNDS : ROUNDS;
+function roundsOf(text: string | undefined, byDefault: number): number {
+  if (text === undefined) return byDefault;
   if (!/^[1-9]\d*$/.test(text)) throw new UsageError(`--rounds ${text}: give a whole number, at least 1`);
   return Number(text);
 }

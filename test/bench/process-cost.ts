@@ -18,6 +18,12 @@ export function residentBytesOf(pid: number, field = 'VmRSS'): number {
   return Number(line?.[1] ?? Number.NaN) * 1024;
 }
 
+/** Proportional memory (PSS) of a process in bytes: each shared page is divided among the processes that use it. */
+export function proportionalBytesOf(pid: number): number {
+  const totals = readFileSync(`/proc/${String(pid)}/smaps_rollup`, 'latin1');
+  return Number(/^Pss:\s+(\d+) kB$/m.exec(totals)?.[1] ?? Number.NaN) * 1024;
+}
+
 /** How often the main thread of a process has gone to sleep, and so has been woken. */
 export function wakeUpsOf(pid: number): number {
   const status = readFileSync(`/proc/${String(pid)}/status`, 'latin1');

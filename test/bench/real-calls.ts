@@ -2,28 +2,31 @@ import { at, freeNetwork } from '../../workbench/free-network.ts';
 import type { SocketAddress } from '../../workbench/phones/phone-address.ts';
 import { placeOf, StaticCluster } from '../../workbench/static/static-cluster.ts';
 import { pause } from '../../workbench/until.ts';
+import { CpuLimit } from '../sipp/cpu-limit.ts';
 import { CallLoad } from './call-load.ts';
 import { Kamailio } from './kamailio.ts';
 import { median } from './median.ts';
-import { cpuMsOf, residentBytesOf, wakeUpsOf } from './process-cost.ts';
+import { cpuMsOf, proportionalBytesOf, residentBytesOf, wakeUpsOf } from './process-cost.ts';
 import { makeLastAWitness } from './witness.ts';
 
 const FIRST_NETWORK = 60;
 const KAMAILIO = { host: 21, port: 5060 };
-const PER_SECOND = 50;
 const RING_SECONDS = 4;
 
-/** The times of a run, in s. */
+/** The rate of a run, and its times in s. */
 export interface RealLoad {
+  perSecond: number;
   talkSeconds: number;
   /** How long calls are made before the measurement. */
   leadSeconds: number;
   seconds: number;
+  /** Whether the run ends with the measurement, and does not wait for the calls that are up. */
+  isCutOff?: boolean;
 }
 
 /** By the end of the lead, calls end as fast as they begin, buffers are full, and the pods have finished their warm-up. */
-export const REAL_LOAD: RealLoad = { talkSeconds: 30, leadSeconds: 120, seconds: 60 };
-export const SHORT_REAL_LOAD: RealLoad = { talkSeconds: 1, leadSeconds: 6, seconds: 3 };
+export const REAL_LOAD: RealLoad = { perSecond: 50, talkSeconds: 30, leadSeconds: 120, seconds: 60 };
+export const SHORT_REAL_LOAD: RealLoad = { perSecond: 50, talkSeconds: 1, leadSeconds: 6, seconds: 3 };
 
 /** A proxy that runs. */
 interface Proxy {
@@ -41,20 +44,34 @@ export interface RealCost {
   wakeUpsPerCall: number[];
   /** The median of the resident memory. */
   megabytes: number[];
+  /** The median of the proportional memory. */
+  proportionalMegabytes: number[];
   failed: number;
 }
 
-/** Owner, standby and witness. With `heapMib`, they have the heap of a container with twice as much memory. */
-export function podsOf({ program, heapMib }: { program?: string; heapMib?: number } = {}): StartProxy {
+/** What the pods may use; by default, the whole machine. */
+export interface PodLimits {
+  /** Gives each pod the heap of a container with twice as much memory. */
+  heapMib?: number;
+  /** The owner's CPU limit, from the moment at which the cluster is ready. */
+  ownerCores?: number;
+}
+
+/** Owner, standby and witness. */
+export function podsOf({ program, heapMib, ownerCores }: PodLimits & { program?: string } = {}): StartProxy {
   const launcher = heapMib === undefined ? [] : ['env', `NODE_OPTIONS=--max-old-space-size=${heapMib}`];
   return async (network, callee) => {
     const places = [0, 1, 2].map((index) => ({ ...placeOf(network, index), launcher }));
     const configure = makeLastAWitness;
     const cluster = await StaticCluster.start({ callees: [callee], network, places, program, configure });
+    const limit = ownerCores === undefined ? undefined : new CpuLimit(cluster.pods[0], ownerCores);
     return {
       address: places[0].public,
       pids: cluster.pods.map(({ pid }) => pid),
-      stop: () => cluster.stop(),
+      stop: () => {
+        limit?.lift();
+        return cluster.stop();
+      },
     };
   };
 }
@@ -90,26 +107,38 @@ export async function realCallsThrough(starts: readonly StartProxy[], load: Real
 }
 
 async function costOf(calls: CallLoad, { address, pids }: Proxy, load: RealLoad): Promise<RealCost> {
-  const { leadSeconds, seconds, talkSeconds } = load;
+  const { isCutOff, leadSeconds, perSecond, seconds, talkSeconds } = load;
   const [{ failed }, cost] = await Promise.all([
-    calls.run(address, PER_SECOND, leadSeconds + seconds, talkSeconds),
-    pause(leadSeconds * 1000).then(() => measure(pids, seconds)),
+    calls.run(address, perSecond, leadSeconds + seconds, talkSeconds),
+    pause(leadSeconds * 1000).then(async () => {
+      const measured = await measure(pids, load);
+      if (isCutOff) calls.cutOff();
+      return measured;
+    }),
   ]);
   return { ...cost, failed };
 }
 
-async function measure(pids: readonly number[], seconds: number): Promise<Omit<RealCost, 'failed'>> {
+async function measure(
+  pids: readonly number[],
+  { perSecond, seconds }: RealLoad,
+): Promise<Omit<RealCost, 'failed'>> {
   const [cpuMs, wakeUps] = [pids.map(cpuMsOf), pids.map(wakeUpsOf)];
   const startMs = performance.now();
-  const samples: number[][] = [];
+  const samples: { resident: number; proportional: number }[][] = [];
   while (samples.length < seconds) {
     await pause(1000);
-    samples.push(pids.map((pid) => residentBytesOf(pid) / 1e6));
+    samples.push(
+      pids.map((pid) => ({ resident: residentBytesOf(pid), proportional: proportionalBytesOf(pid) })),
+    );
   }
-  const calls = (PER_SECOND * (performance.now() - startMs)) / 1000;
+  const calls = (perSecond * (performance.now() - startMs)) / 1000;
+  const megabytesOf = (kind: 'resident' | 'proportional'): number[] =>
+    pids.map((_, index) => median(samples.map((sample) => sample[index][kind])) / 1e6);
   return {
     cpuMsPerCall: pids.map((pid, index) => (cpuMsOf(pid) - cpuMs[index]) / calls),
     wakeUpsPerCall: pids.map((pid, index) => (wakeUpsOf(pid) - wakeUps[index]) / calls),
-    megabytes: pids.map((_, index) => median(samples.map((sample) => sample[index]))),
+    megabytes: megabytesOf('resident'),
+    proportionalMegabytes: megabytesOf('proportional'),
   };
 }

@@ -2,29 +2,31 @@ import { readFileSync } from 'node:fs';
 import type { StaticPod } from '../../workbench/static/static-pod.ts';
 import { pause } from '../../workbench/until.ts';
 
-/** A limit of 100m in Kubernetes. */
+/** The period of a CPU limit in Kubernetes. */
 const PERIOD_MS = 100;
-const QUOTA_MS = 10;
 /** /proc counts CPU time in these steps. */
 const TICK_MS = 10;
 /** What a pod has used beyond its quota is taken from later periods, up to this much. */
 const LARGEST_DEBT_MS = 20;
 
 /**
- * Gives a pod a tenth of a core without root: as under a CPU limit, the process is stopped when it has used the quota of a period. Counting
+ * Gives a pod a share of a core without root: as under a CPU limit, the process is stopped when it has used the quota of a period. Counting
  * its CPU time, and not the time for which it may run, makes the share the same on an idle and on a busy machine.
  */
 export class CpuLimit {
   readonly #pod: StaticPod;
   readonly #timer: NodeJS.Timeout;
+  readonly #quotaMs: number;
   #usedMs: number;
-  #leftMs = QUOTA_MS;
+  #leftMs: number;
   #period = currentPeriod();
   #isStalled = false;
   #isStopped = false;
 
-  constructor(pod: StaticPod) {
+  constructor(pod: StaticPod, cores = 0.1) {
     this.#pod = pod;
+    this.#quotaMs = cores * PERIOD_MS;
+    this.#leftMs = this.#quotaMs;
     this.#usedMs = cpuMsOf(pod);
     this.#timer = setInterval(this.#account.bind(this), TICK_MS);
   }
@@ -49,8 +51,8 @@ export class CpuLimit {
     if (!this.#pod.running) return;
     const usedMs = this.#isStopped ? this.#usedMs : cpuMsOf(this.#pod);
     const period = currentPeriod();
-    const leftMs = this.#leftMs - (usedMs - this.#usedMs) + (period - this.#period) * QUOTA_MS;
-    this.#leftMs = Math.max(-LARGEST_DEBT_MS, Math.min(leftMs, QUOTA_MS));
+    const leftMs = this.#leftMs - (usedMs - this.#usedMs) + (period - this.#period) * this.#quotaMs;
+    this.#leftMs = Math.max(-LARGEST_DEBT_MS, Math.min(leftMs, this.#quotaMs));
     this.#usedMs = usedMs;
     this.#period = period;
     const isStopped = this.#isStalled || this.#leftMs <= 0;

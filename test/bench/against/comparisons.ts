@@ -1,7 +1,9 @@
 import { sippThere } from '../../sipp/sipp.ts';
 import type { Benchmark } from '../benchmarks.ts';
+import type { BenchOptions } from '../options.ts';
 import { REAL_LOAD, SHORT_REAL_LOAD } from '../real-calls.ts';
 import { DEFAULT_HEAP_MIB } from '../real-costs.ts';
+import { BUSY_LOAD, compareBusyHour, compareStarvedOwner, LONG_LOAD } from './busy-hour.ts';
 import { compareCallCost } from './call-cost.ts';
 import { compareDeckCheck } from './deck-check.ts';
 import { compareColdFailover, compareWarmFailover } from './failover-time.ts';
@@ -20,7 +22,7 @@ const LARGE = { calls: 10_000, legsPerSecond: 10_000 };
 const LARGE_ROUNDS = 3;
 
 /** Unpacks a commit, and returns the benchmarks that compare the working tree with it. */
-export function comparisonsWith(revision: string, rounds: number): Benchmark[] {
+export function comparisonsWith(revision: string, { rounds, slowRounds }: BenchOptions): Benchmark[] {
   const versions = { tree: WORKING_TREE, commit: unpackCommit(revision, useScratchFolder()) };
   // Only the working tree could have a filled cache, which makes a first takeover cheaper. Pods inherit this variable.
   process.env['NODE_DISABLE_COMPILE_CACHE'] = '1';
@@ -34,6 +36,21 @@ export function comparisonsWith(revision: string, rounds: number): Benchmark[] {
       name: 'limit',
       isPossible: sippThere,
       run: async (short) => (short ? [] : compareRealCalls(versions, REAL_LOAD, DEFAULT_HEAP_MIB)),
+    },
+    {
+      name: 'busy',
+      isPossible: sippThere,
+      run: (short) => compareBusyHour(versions, slowRounds, short ? SHORT_REAL_LOAD : BUSY_LOAD),
+    },
+    {
+      name: 'long',
+      isPossible: sippThere,
+      run: async (short) => (short ? [] : compareBusyHour(versions, slowRounds, LONG_LOAD)),
+    },
+    {
+      name: 'starved',
+      isPossible: sippThere,
+      run: async (short) => (short ? [] : compareStarvedOwner(versions, slowRounds)),
     },
     { name: 'rest', run: (short) => compareRest(versions, short ? SHORT_REST : REST) },
     {

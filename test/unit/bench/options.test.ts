@@ -24,11 +24,11 @@ test('a name that matches no benchmark is refused with the list of names', () =>
 });
 
 test.each([
-  [[], 10],
-  [['--short'], 2],
-  [['--short', '--rounds', '5'], 5],
-])('a comparison with the options %j has %d rounds', (args, rounds) => {
-  expect(readOptions(['--against', 'main', ...args])).toMatchObject({ against: 'main', rounds });
+  [[], 10, 1],
+  [['--short'], 2, 1],
+  [['--short', '--rounds', '5'], 5, 5],
+])('a comparison with the options %j has %d rounds, and %d of the slow loads', (args, rounds, slowRounds) => {
+  expect(readOptions(['--against', 'main', ...args])).toMatchObject({ against: 'main', rounds, slowRounds });
 });
 
 test.each([
