@@ -13,6 +13,8 @@ const NEVER = -1;
 
 /** The newest version of one record. */
 interface Copy {
+  /** The very string that the maps hold. They find it much faster than an equal part of a frame. */
+  readonly key: string;
   /** Hash of the key. */
   readonly hash: number;
   epoch: number;
@@ -66,6 +68,11 @@ export class CopyStore {
     return this.#copies.has(key);
   }
 
+  /** The newest version of a record. It changes with the store. */
+  get(key: string): Readonly<Pick<Copy, 'bytes' | 'epoch' | 'isStale' | 'version'>> | undefined {
+    return this.#copies.get(key);
+  }
+
   version(key: string): InventoryItem | undefined {
     const copy = this.#copies.get(key);
     return copy && { key, epoch: copy.epoch, version: copy.version };
@@ -82,10 +89,11 @@ export class CopyStore {
 
   /** Registers a version that this pod's program holds; false if the record has ended. */
   put(key: string, epoch: number, version: number, nowMs: number): boolean {
-    const copy = this.#copies.get(key) ?? this.#add(key);
+    const held = this.#copies.get(key);
+    const copy = held ?? this.#add(key);
     if (copy === undefined) return false;
     this.#setVersion(copy, epoch, version);
-    this.unsaved?.put(key, false);
+    this.unsaved?.put(copy.key, held === undefined);
     copy.bytes = undefined;
     copy.isStale = false;
     copy.putAtSeconds = Math.ceil(nowMs / SECOND_MS);
@@ -100,7 +108,7 @@ export class CopyStore {
     const copy = held ?? this.#add(flat(item.key));
     if (copy === undefined) return 'older';
     this.#setVersion(copy, item.epoch, item.version);
-    this.unsaved?.put(item.key, false);
+    this.unsaved?.put(copy.key, held === undefined);
     // Not `slice`, which returns a view if this is a Buffer.
     copy.bytes = new Uint8Array(item.bytes);
     copy.isStale = item.isStale;
@@ -148,8 +156,8 @@ export class CopyStore {
     this.#toggle(held);
     // The bytes are released explicitly, since V8 may keep a deleted entry alive for a while; see `TransientMap`.
     held.bytes = undefined;
-    this.unsaved?.remove(key);
-    return this.#copies.delete(key);
+    this.unsaved?.remove(held.key);
+    return this.#copies.delete(held.key);
   }
 
   /** Removes all live records; ends stay. */
@@ -223,9 +231,8 @@ export class CopyStore {
   #add(key: string): Copy | undefined {
     const hash = hashText(key);
     if (this.ended.has(hash)) return undefined;
-    const copy = { hash, epoch: 0, version: 0, bytes: undefined, isStale: false, putAtSeconds: NEVER };
+    const copy = { key, hash, epoch: 0, version: 0, bytes: undefined, isStale: false, putAtSeconds: NEVER };
     this.#copies.set(key, copy);
-    this.unsaved?.put(key, true);
     this.#toggle(copy);
     return copy;
   }

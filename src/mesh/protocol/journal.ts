@@ -141,9 +141,9 @@ export class Journal {
     const { unsaved } = store;
     if (unsaved === undefined) return true;
     step.addEnds(state, store.ended.encodeSome(unsaved.ends.splice(0, ENDS_PER_PART), this.#core.nowMs));
-    for (const [key, { bytes }] of unsaved.records) {
+    for (const key of unsaved.records.keys()) {
       if (step.isFull) break;
-      unsaved.records.delete(key);
+      const bytes = unsaved.take(key);
       if (store.has(key)) step.addRecord(state, key, bytes);
       else step.addRemoval(state, key);
     }
@@ -180,8 +180,8 @@ class Step {
   /** Adds the current version of a record, if there is one. */
   addRecord(state: ShardState, key: string, encoded: Uint8Array | undefined): void {
     const { shard, store } = state;
-    const held = store.version(key);
-    const bytes = held && (store.bytes(key) ?? encoded ?? this.#core.settings.source.read(shard, key));
+    const held = store.get(key);
+    const bytes = held && (held.bytes ?? encoded ?? this.#core.settings.source.read(shard, key));
     if (held === undefined || bytes === undefined) return;
     this.#partOf(state).records.push({ key, epoch: held.epoch, version: held.version, bytes });
     this.#length += ENTRY_BYTES + key.length + bytes.length;

@@ -10,22 +10,14 @@ export const CHUNK_BYTES = 65_536;
 /** Reads the newest version of a record from the store or from the program; undefined if neither has it. */
 export function readItem(core: MeshCore, state: ShardState, key: string): RecordItem | undefined {
   const { store } = state;
-  const version = store.version(key);
-  if (version === undefined) {
+  const held = store.get(key);
+  if (held === undefined) {
     const keepMs = store.ended.keepMs(hashText(key), core.nowMs);
     return keepMs === undefined ? undefined : endItem(key, keepMs);
   }
-  const bytes = store.bytes(key) ?? core.settings.source.read(state.shard, key);
-  if (bytes !== undefined)
-    return {
-      key,
-      epoch: version.epoch,
-      version: version.version,
-      ended: false,
-      keepMs: 0,
-      isStale: store.isStale(key),
-      bytes,
-    };
+  const bytes = held.bytes ?? core.settings.source.read(state.shard, key);
+  const { epoch, version, isStale } = held;
+  if (bytes !== undefined) return { key, epoch, version, ended: false, keepMs: 0, isStale, bytes };
   store.delete(key);
   core.note('record-missing', { shard: state.shard }, `record ${key} is missing although it has not ended`);
   return undefined;

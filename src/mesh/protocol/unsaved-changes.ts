@@ -33,8 +33,19 @@ export class UnsavedChanges {
 
   /** A record is gone. If it never reached the disk, nothing is left to write. */
   remove(key: string): void {
-    if (this.records.get(key)?.isNew === true) this.records.delete(key);
+    if (this.records.get(key)?.isNew === true) this.take(key);
     else this.put(key, false);
+  }
+
+  /** Forgets the change of a record, and returns its bytes if they are known. */
+  take(key: string): Uint8Array | undefined {
+    const known = this.records.get(key);
+    if (known === undefined) return undefined;
+    const { bytes } = known;
+    // V8 may keep a deleted entry alive for a while (see `TransientMap`), and the bytes are a view of a large buffer.
+    known.bytes = undefined;
+    this.records.delete(key);
+    return bytes;
   }
 
   /** Has the state of the copy saved, even if nothing has changed. */
