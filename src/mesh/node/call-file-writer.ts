@@ -8,7 +8,11 @@ import type { CallFileName, CallStore } from './call-file.ts';
 import { encodeBlock, HEADER } from './call-file-format.ts';
 import { HeldBackRecords, type RankOf } from './held-back-records.ts';
 
-/** The file is rewritten when it is this much larger than twice what a new one would be. */
+/**
+ * The file is rewritten when it has this many times the size of a new one, plus the slack. Under a steady load, rewrites
+ * are then a fifth of all that is written.
+ */
+const GROWTH = 5;
 const SLACK_BYTES = 1_048_576;
 /** The free space is looked up again after this many bytes, or after `ROOM_CHECK_MS`. */
 const ROOM_CHECK_BYTES = 1_048_576;
@@ -85,14 +89,19 @@ export class CallFileWriter {
     return this.#snapshot !== undefined;
   }
 
-  /** Whether a new file would be much smaller, might have room for more records, or there is none. */
+  /** Whether a new file would be much smaller. */
+  get isWasteful(): boolean {
+    return this.fileBytes > GROWTH * this.#liveBytes + SLACK_BYTES;
+  }
+
+  /** Whether the file is running out of room, a new one might have room for more records, or there is none. */
   get needsRewrite(): boolean {
     const file = this.#files.get('file');
     if (file === undefined) return true;
-    const liveBytes = this.#rewritten.bytes * this.#liveShare();
+    const liveBytes = this.#liveBytes;
     const largest = liveBytes < this.#largestBytes ? this.#largestBytes : this.#parts.maxBytes;
     const mayTakeMore = this.heldBack > 0 && file.hasChanges && this.#parts.nowMs() >= this.#compactAtMs;
-    return mayTakeMore || file.size > Math.min(2 * liveBytes + SLACK_BYTES, (liveBytes + largest) / 2);
+    return mayTakeMore || file.size > (liveBytes + largest) / 2;
   }
 
   /** Whether the file has a record, given that its changes were passed to `append`: true unless it is held back. */
@@ -221,6 +230,11 @@ export class CallFileWriter {
 
   get #allBytes(): number {
     return this.fileBytes + (this.#files.get('draft')?.size ?? 0);
+  }
+
+  /** The estimated size of a new file. */
+  get #liveBytes(): number {
+    return this.#rewritten.bytes * this.#liveShare();
   }
 
   /** The estimated size of a new snapshot as a share of the last one, 1 at most. */

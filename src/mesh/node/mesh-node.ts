@@ -447,6 +447,7 @@ export class MeshNode {
     this.#metrics.effect(effect);
     if (effect.kind === 'member' && !effect.alive) this.#links.peerIsSilent(effect.pod);
     if (effect.kind === 'member' && effect.alive) this.#links.peerIsBack(effect.pod);
+    if (effect.kind === 'takenOver' && effect.records.length > 0) this.#savedCalls?.noteTakeover();
     this.#parts.onEffect(effect);
   }
 

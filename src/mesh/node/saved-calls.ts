@@ -22,6 +22,8 @@ const SLOW_TURNS = 3;
 const MAX_BACKLOG = 100_000;
 /** The waits after failures double up to this. */
 const MAX_RETRY_MS = 4000;
+/** How long after a takeover a rewrite waits, so that the re-INVITEs have the CPU. */
+const TAKEOVER_MS = 15_000;
 /** How long a process that stops waits for its disk. */
 const CLOSE_WAIT_MS = 5000;
 
@@ -56,6 +58,7 @@ export class SavedCalls {
   #hasGap = false;
   #failures = 0;
   #rewriteAtMs = -Infinity;
+  #busyUntilMs = -Infinity;
   #isClosed = false;
   /** Whether the last changes have reached the file before it was closed. */
   #isComplete = false;
@@ -100,6 +103,11 @@ export class SavedCalls {
       if (isEnabled) this.#begin();
       else await this.#end();
     });
+  }
+
+  /** This pod has taken calls over. For a while, changes are saved as ever, but the file is rewritten only if it must be. */
+  noteTakeover(): void {
+    this.#busyUntilMs = this.#clock.nowMs() + TAKEOVER_MS;
   }
 
   /** Saves the last changes, unless the disk hangs. */
@@ -246,7 +254,10 @@ export class SavedCalls {
 
   #isRewriteDue(): boolean {
     const writer = this.#writer;
-    return !writer.hasFile || (writer.needsRewrite && this.#clock.nowMs() >= this.#rewriteAtMs);
+    const nowMs = this.#clock.nowMs();
+    if (!writer.hasFile) return true;
+    if (nowMs < this.#rewriteAtMs) return false;
+    return writer.needsRewrite || (writer.isWasteful && nowMs >= this.#busyUntilMs);
   }
 
   async #rewrite(): Promise<void> {

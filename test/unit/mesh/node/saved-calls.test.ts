@@ -1,4 +1,5 @@
 import { beforeEach, describe, expect, test } from '@jest/globals';
+import { sumOf } from '../../../../src/common/sum.ts';
 import { afterCrash, MemoryDisk, SavingPod } from './saving-pod.ts';
 
 const SECOND_MS = 1000;
@@ -108,11 +109,11 @@ describe('saving', () => {
 });
 
 describe('rewriting', () => {
-  test('the file stays within twice its records and a megabyte, is written in small steps, and shrinks', async () => {
-    for (let round = 0; round < 12; round++) {
+  test('the file stays within five times its records and a megabyte, is written in small steps, and shrinks', async () => {
+    for (let round = 0; round < 20; round++) {
       putMany(1000);
       await pod.run(SECOND_MS);
-      expect(disk.size('file')).toBeLessThan(3_300_000);
+      expect(disk.size('file')).toBeLessThan(6_300_000);
     }
     expect(Math.max(...disk.writes)).toBeLessThan(270_000);
     await expectAllSaved();
@@ -120,6 +121,63 @@ describe('rewriting', () => {
     await pod.run(SECOND_MS);
     expect(disk.size('file')).toBeLessThan(1_100_000);
   });
+
+  test('under a steady load, rewrites encode and write about a quarter of what the changes do', async () => {
+    putMany(1000);
+    await pod.run(SECOND_MS);
+    const before = { encodings: pod.encodings, writes: disk.writes.length };
+    for (let round = 0; round < 100; round++) {
+      putMany(200);
+      await pod.run(SECOND_MS);
+    }
+    const changes = 100 * 200;
+    expect(pod.encodings - before.encodings).toBeLessThanOrEqual(1.25 * changes);
+    expect(sumOf(disk.writes.slice(before.writes), Number)).toBeLessThan(1.3 * changes * KILOBYTE.length);
+    expect(disk.size('file')).toBeLessThan(6_300_000);
+  });
+
+  test('a crash at any step of a rewrite loses no record', async () => {
+    putMany(1000);
+    await pod.run(SECOND_MS);
+    const crashes: MemoryDisk[] = [];
+    disk.onChange = () => {
+      if (disk.files.has('draft') || crashes.at(-1)?.files.has('draft')) crashes.push(disk.copy());
+    };
+    for (let round = 0; round < 6; round++) {
+      putMany(1000);
+      await pod.run(SECOND_MS);
+    }
+    expect(crashes.length).toBeGreaterThan(5);
+    for (const crash of crashes) expect(await afterCrash(crash)).toEqual(Object.fromEntries(pod.records));
+  });
+
+  test('after a takeover, changes are saved within a second, and the rewrite waits for 15 s', async () => {
+    pod.saved.noteTakeover();
+    for (let round = 0; round < 12; round++) {
+      putMany(1000);
+      await save(`round-${String(round)}`);
+    }
+    await expectAllSaved();
+    expect(disk.size('file')).toBeGreaterThan(12_000_000);
+    await pod.run(3 * SECOND_MS);
+    await save('later');
+    expect(disk.size('file')).toBeLessThan(1_100_000);
+  });
+
+  test.each(['disk', 'limit'])(
+    'after a takeover, a rewrite does not wait if the %s leaves little room',
+    async (what) => {
+      if (what === 'disk') disk.capacity = 1_000_000;
+      else pod = await SavingPod.start(disk, { maxBytes: 500_000 });
+      pod.saved.noteTakeover();
+      for (let round = 0; round < 12; round++) {
+        putMany(100);
+        await pod.run(SECOND_MS);
+      }
+      expect(pod.errors).toEqual([]);
+      await expectAllSaved();
+    },
+  );
 
   test('changes that are made during a rewrite are in the new file', async () => {
     putMany(2000);

@@ -17,6 +17,8 @@ export class MemoryDisk implements CallStore {
   gate: Promise<void> | undefined;
   /** The length of each write. */
   readonly writes: number[] = [];
+  /** Is called whenever a file has grown or gone. */
+  onChange = (): void => undefined;
 
   size(name: CallFileName): number {
     return (this.files.get(name) ?? []).reduce((sum, { length }) => sum + length, 0);
@@ -52,6 +54,7 @@ export class MemoryDisk implements CallStore {
     const code = this.errors[name];
     if (code !== undefined) throw Object.assign(new Error(code), { code });
     this.files.get(name)?.push(bytes);
+    this.onChange();
   }
 
   commit(): Promise<void> {
@@ -61,6 +64,7 @@ export class MemoryDisk implements CallStore {
 
   remove(name: CallFileName): Promise<void> {
     this.files.delete(name);
+    this.onChange();
     return Promise.resolve();
   }
 
