@@ -6,7 +6,7 @@ export const USAGE = `npm run bench [-- options]
   --only NAME       only the benchmarks whose name contains NAME: real, parse, cost, tcp, standby, overload, receiver, disk,
                     capture, routing, kill, stop, move, drain, recorded, operator, idle, growth, media, servers, sites, memory,
                     sizing, peer, rehome; with --against: real, limit, busy, long, starved, rest,
-                    cost, single, kill, large, cold
+                    phones, cost, single, kill, large, cold
   --peer NAME       only the ratios of CPU time, with this other proxy: kamailio
   --against COMMIT  compares CPU time, memory and failover time with those of a commit, or of "last-release"
   --rounds N        the number of rounds of --against; 10 by default, 2 with --short, and 1 for busy, long and starved

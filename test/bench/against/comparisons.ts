@@ -7,6 +7,7 @@ import { BUSY_LOAD, compareBusyHour, compareStarvedOwner, LONG_LOAD } from './bu
 import { compareCallCost } from './call-cost.ts';
 import { compareDeckCheck } from './deck-check.ts';
 import { compareColdFailover, compareWarmFailover } from './failover-time.ts';
+import { compareIdlePhones } from './idle-phones.ts';
 import { compareRealCalls, compareRest } from './real-costs.ts';
 import { compareSinglePod } from './single-pod.ts';
 import { useScratchFolder } from './scratch-folder.ts';
@@ -17,6 +18,8 @@ const SHORT_CALLS = { perSecond: 100, turnSeconds: 2, warmUpSeconds: 2, awaitsWa
 
 const REST = { settleSeconds: 60, seconds: 60 };
 const SHORT_REST = { settleSeconds: 5, seconds: 3 };
+const PHONES = { phones: 5_000, settleSeconds: 30, seconds: 40 };
+const SHORT_PHONES = { phones: 100, settleSeconds: 4, seconds: 3 };
 /** With the default pace, the time would be that of the pacer. */
 const LARGE = { calls: 10_000, legsPerSecond: 10_000 };
 const LARGE_ROUNDS = 3;
@@ -53,6 +56,7 @@ export function comparisonsWith(revision: string, { rounds, slowRounds }: BenchO
       run: async (short) => (short ? [] : compareStarvedOwner(versions, slowRounds)),
     },
     { name: 'rest', run: (short) => compareRest(versions, short ? SHORT_REST : REST) },
+    { name: 'phones', run: (short) => compareIdlePhones(versions, short ? SHORT_PHONES : PHONES) },
     {
       name: 'cost',
       isPossible: sippThere,
