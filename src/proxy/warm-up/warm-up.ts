@@ -10,6 +10,8 @@ import type { RehomingPolicy } from './simulated-pod.ts';
 export interface RealPod {
   readonly config: Pick<ProxyConfig, 'failover'>;
   readonly node: { report(): MeshReport };
+  /** How many of this pod's copies are bindings of phones. It visits all copies. */
+  countBindingCopies(): number;
   readonly rehoming: { readonly waiting: number; readonly policy: RehomingPolicy };
 }
 
@@ -88,8 +90,7 @@ export class WarmUp {
   #run(lateMs: number): number {
     const { config, node, rehoming } = this.#options.real;
     const report = node.report();
-    const hasFewRecords = copiesOf(report) < (this.#simulation ? STOP_BELOW_RECORDS : START_AT_RECORDS);
-    if (hasFewRecords || config.failover.warmUp === false) {
+    if (this.#hasFewRecords(copiesOf(report)) || config.failover.warmUp === false) {
       this.#simulation = undefined;
       this.#steps = 0;
       return WATCH_MS;
@@ -101,6 +102,12 @@ export class WarmUp {
     // steps gain the most.
     if (this.#steps === 1) return STEP_MS;
     return Math.max(PAUSE_FACTOR * usedMs, this.#steps < WARM_UP_STEPS ? STEP_MS : LATER_STEP_MS);
+  }
+
+  /** Bindings start no warm-up, because it simulates only calls. */
+  #hasFewRecords(copies: number): boolean {
+    if (this.#simulation) return copies < STOP_BELOW_RECORDS;
+    return copies < START_AT_RECORDS || copies - this.#options.real.countBindingCopies() < START_AT_RECORDS;
   }
 
   /** Runs one step in the sandbox. Returns the time that it and the timers of the previous step have taken, in ms. */

@@ -23,7 +23,7 @@ import type { PasswordStamps } from './password-stamps.ts';
 import { isSameBinding, type PhoneName } from './registered-contact.ts';
 
 /** How the keys of these records start; no token does. */
-const KEY_PREFIX = 'phone:';
+export const BINDING_KEY_PREFIX = 'phone:';
 /** How often bindings are checked for their end, in ms. */
 const EXPIRY_MS = 5_000;
 /** The most bindings that one sweep replicates again. More at once would delay calls. */
@@ -50,7 +50,7 @@ export interface RegistrationsParts {
 
 /** The bindings of this pod's shards. Standbys have copies, as they have of dialogs. */
 export class Registrations implements RecordKind {
-  readonly keyPrefix: string = KEY_PREFIX;
+  readonly keyPrefix: string = BINDING_KEY_PREFIX;
   readonly #parts: RegistrationsParts;
   readonly #expiry: RepeatedTask;
   readonly #byId = new Map<string, Binding>();
@@ -167,7 +167,7 @@ export class Registrations implements RecordKind {
   }
 
   read(_shard: string, key: string): Uint8Array | undefined {
-    const binding = this.#byId.get(key.slice(KEY_PREFIX.length));
+    const binding = this.#byId.get(key.slice(BINDING_KEY_PREFIX.length));
     return binding && encodeBinding(binding);
   }
 
@@ -178,7 +178,7 @@ export class Registrations implements RecordKind {
   }
 
   ended(_shard: string, key: string): void {
-    const binding = this.#byId.get(key.slice(KEY_PREFIX.length));
+    const binding = this.#byId.get(key.slice(BINDING_KEY_PREFIX.length));
     if (binding) this.#remove(binding);
   }
 
@@ -255,5 +255,5 @@ export class Registrations implements RecordKind {
 
 /** The key of a binding's record. */
 export function bindingKey({ id }: Pick<Binding, 'id'>): KindKey {
-  return `${KEY_PREFIX}${id}`;
+  return `${BINDING_KEY_PREFIX}${id}`;
 }

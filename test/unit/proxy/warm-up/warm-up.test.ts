@@ -13,7 +13,8 @@ const step = jest.fn<(simulated: Runtime) => void>();
 const newSpecimens = jest.fn<() => unknown>();
 const log = newLogger('silent', {});
 const rehoming = { waiting: 0, policy: proxyConfig().rehoming };
-const real = { config: { failover: {} }, node: { report: () => report }, rehoming };
+const countBindingCopies = jest.fn<() => number>();
+const real = { config: { failover: {} }, countBindingCopies, node: { report: () => report }, rehoming };
 let clock: ManualClock;
 let report: MeshReport;
 let warmUp: WarmUp;
@@ -22,6 +23,7 @@ beforeEach(() => {
   clock = new ManualClock();
   rehoming.waiting = 0;
   step.mockReset();
+  countBindingCopies.mockReturnValue(0);
   newSpecimens.mockClear();
   setRecords(1_000);
   warmUp = new WarmUp({
@@ -64,6 +66,14 @@ test('the warm-up begins at 500 records, including those that have recently ende
   setRecords(99, 400);
   expect(stepsInAMinute()).toBe(0);
   setRecords(100, 400);
+  expect(stepsInAMinute()).toBeGreaterThanOrEqual(WARM_UP_STEPS);
+});
+
+test('the bindings of phones start no warm-up', () => {
+  countBindingCopies.mockReturnValue(5_000);
+  setRecords(5_499);
+  expect(stepsInAMinute()).toBe(0);
+  setRecords(5_500);
   expect(stepsInAMinute()).toBeGreaterThanOrEqual(WARM_UP_STEPS);
 });
 
