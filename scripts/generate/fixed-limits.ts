@@ -244,8 +244,8 @@ export const FIXED_LIMITS: Readonly<Record<string, readonly FixedLimit[]>> = {
       beyond: 'The REGISTER gets 400.',
     },
     {
-      what: 'phones per second that get a keep-alive from the owner of their bindings',
-      constant: ['proxy/routing/location/nat-keep-alive.ts', 'MAX_PER_SECOND'],
+      what: 'phones per second that get a keep-alive, of those whose bindings one pod owns',
+      constant: ['proxy/routing/location/paced-queue.ts', 'MAX_PER_SECOND'],
       beyond: 'The others wait for their turn.',
     },
     {

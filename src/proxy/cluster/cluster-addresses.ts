@@ -55,6 +55,8 @@ export class ClusterAddresses {
   readonly #sharedMs = new Map<string, number>();
   /** The pods that have last announced a lower level than this pod's. */
   readonly #older = new Set<string>();
+  /** What the other living pods write into Via over UDP. */
+  readonly #vias = new Map<string, Announcement['vias']>();
 
   /** `repeatOthers` is called at each interval, for what else the pods tell each other at that pace. */
   constructor(parts: ClusterAddressesParts, repeatOthers?: () => void) {
@@ -70,6 +72,8 @@ export class ClusterAddresses {
     this.#parts.wheel.set(ANNOUNCE_MS, () => {
       this.start();
     });
+    const alive = this.#parts.mesh.alivePods();
+    for (const pod of this.#vias.keys()) if (!alive.includes(pod)) this.#vias.delete(pod);
     this.announce();
     this.#repeatOthers?.();
   }
@@ -88,6 +92,7 @@ export class ClusterAddresses {
       others,
       clock,
       level: MESSAGE_LEVEL,
+      vias: this.#ownVias,
     });
   }
 
@@ -102,9 +107,12 @@ export class ClusterAddresses {
   }
 
   /** Stores the addresses and the time that another pod has sent. */
-  learn(from: string, { addresses, clock, level, others }: Omit<Announcement, 'kind'>): void {
+  learn(from: string, { addresses, clock, level, others, vias }: Omit<Announcement, 'kind'>): void {
     this.#noteLevel(from, level);
-    if (clock) this.#parts.runtime.clock.compare(clock);
+    if (clock) {
+      this.#parts.runtime.clock.compare(clock);
+      this.#vias.set(from, vias);
+    }
     const nowMs = this.#parts.monotonicMs();
     for (const { address, ageMs } of [...addresses.map((address) => ({ address, ageMs: 0 })), ...others]) {
       const known = this.#isRemote(address, from) ? this.#remote : this.#heard;
@@ -125,6 +133,16 @@ export class ClusterAddresses {
     const { mesh } = this.#parts;
     if (this.#older.size === 0) return undefined;
     return [...mesh.alivePods(), ...mesh.silentPods()].find((pod) => this.#older.has(pod));
+  }
+
+  /** Whether a pod has announced release 0.8. Release 0.10 removes this check. */
+  isOlder(pod: string): boolean {
+    return this.#older.has(pod);
+  }
+
+  /** The host:port that another pod writes into Via at a listener, over UDP; undefined if it has not announced that. */
+  sentByOf(pod: string, listener: string): string | undefined {
+    return this.#vias.get(pod)?.find((each) => each.listener === listener)?.sentBy;
   }
 
   #noteLevel(pod: string, level = 0): void {
@@ -205,6 +223,14 @@ export class ClusterAddresses {
     const host = splitHostPort(address)?.host ?? '';
     // Only private IP addresses can be remote. A pod's host name is meant to be the same in all sites.
     return scopeOf(host) === 'private' && !siteReach.isSameHost(host, from);
+  }
+
+  get #ownVias(): Announcement['vias'] {
+    const { listeners } = this.#parts;
+    return listeners.advertised.flatMap(({ listener }) => {
+      const hop = listeners.hop(listener, 'UDP');
+      return hop ? { listener, sentBy: hop.sentBy } : [];
+    });
   }
 
   get #own(): string[] {

@@ -1,3 +1,4 @@
+import { bracketed, splitHostPort } from '../../common/host-port.ts';
 import { ALLOW } from '../../dialog/messages/allow.ts';
 import { transportParameter, viaOf, type Hop } from '../../dialog/addresses/hop.ts';
 import { MAX_FORWARDS } from '../../dialog/messages/max-forwards.ts';
@@ -7,13 +8,22 @@ import type { RandomSource } from '../base/runtime.ts';
 const FROM_TAG_DIGITS = 16;
 const CALL_ID_DIGITS = 32;
 
-/** Writes an OPTIONS that checks that its receiver is reachable (RFC 3261 §11). With `toTag`, it names a dialog that does not exist. */
-export function writeOptions(uri: string, hop: Hop, random: RandomSource, { toTag = '' } = {}): string {
+/**
+ * Writes an OPTIONS that checks that its receiver is reachable (RFC 3261 §11). With `toTag`, it names a dialog that does not exist. With
+ * `hasMaddr`, its response goes to the address in its Via, wherever the request has come from (§18.2.2).
+ */
+export function writeOptions(
+  uri: string,
+  hop: Hop,
+  random: RandomSource,
+  { hasMaddr = false, toTag = '' } = {},
+): string {
+  const maddr = hasMaddr ? `;maddr=${bracketed(splitHostPort(hop.sentBy)?.host ?? '')}` : '';
   return buildRequest({
     method: 'OPTIONS',
     uri,
     headers: [
-      [H.Via, viaOf(hop)],
+      [H.Via, viaOf(hop) + maddr],
       [H.MaxForwards, String(MAX_FORWARDS)],
       [H.From, `<sip:${hop.contact}>;tag=${random.hex(FROM_TAG_DIGITS)}`],
       [H.To, toTag === '' ? `<${uri}>` : `<${uri}>;tag=${toTag}`],

@@ -14,6 +14,7 @@ import { Transactions } from './transactions.ts';
 
 /** Sends messages, and retransmits them until they are answered (RFC 3261 §17). */
 export interface TransactionsServices {
+  readonly confirmedSources: ConfirmedSources;
   readonly paused: PausedServers;
   readonly repeatedAnswers: RepeatedAnswers;
   /** Sends a message that has no transaction: a stateless response, or the ACK of a 2xx. */
@@ -30,8 +31,9 @@ export function buildTransactions(given: Given): TransactionsServices {
   const paused = new PausedServers(runtime, targetHosts);
   const largeRequests = new LargeRequests(given, send);
   const repeatedAnswers = new RepeatedAnswers(send, runtime.monotonicMs);
+  const confirmedSources = new ConfirmedSources(named, runtime.monotonicMs);
   const transactions = new Transactions(runtime, {
-    confirmed: new ConfirmedSources(named, runtime.monotonicMs),
+    confirmed: confirmedSources,
     isStalled: (pod) => stalled.has(pod),
     largeRequests,
     noteFailure: (flow, unavailable) => {
@@ -55,6 +57,7 @@ export function buildTransactions(given: Given): TransactionsServices {
     });
   });
   return {
+    confirmedSources,
     paused,
     repeatedAnswers,
     send: (flow, text, failed) => {

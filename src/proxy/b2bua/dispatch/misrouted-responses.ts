@@ -9,6 +9,7 @@ import type { ClusterAddresses } from '../../cluster/cluster-addresses.ts';
 import type { MeshView } from '../../cluster/mesh-view.ts';
 import type { PodMessenger } from '../../cluster/pod-messenger.ts';
 import type { SharedConnections } from '../../cluster/flows/shared-connections.ts';
+import type { KeepAlivePings } from '../../routing/location/keep-alive-pings.ts';
 import { acceptsInvite, isValidResponse } from '../../transactions/responses.ts';
 import type { Flow } from '../../transport/flow.ts';
 import type { NamedSources } from '../../transport/named-sources.ts';
@@ -26,6 +27,7 @@ const BURST_MS = 1_000;
 export interface MisroutedResponsesParts {
   readonly addresses: ClusterAddresses;
   readonly calls: Calls;
+  readonly keepAlivePings: KeepAlivePings;
   readonly mesh: MeshView;
   readonly named: NamedSources;
   readonly messenger: PodMessenger;
@@ -52,8 +54,13 @@ export class MisroutedResponses {
     this.#total = new TokenBucket(MAX_PER_SECOND.total, runtime.monotonicMs(), BURST_MS);
   }
 
-  /** Sends a response that matches no request here to the pods that its top Via may stand for; false if it is dropped. */
+  /** Takes a response that matches no transaction here. It answers a keep-alive of this pod, or is forwarded; false if it is dropped. */
   forward(response: SipMessage, flow: Flow): boolean {
+    return this.#parts.keepAlivePings.receive(response) || this.#forwardByVia(response, flow);
+  }
+
+  /** Sends a response to the pods that its top Via may stand for. */
+  #forwardByVia(response: SipMessage, flow: Flow): boolean {
     const { addresses, sharedConnections } = this.#parts;
     const { text, via } = response;
     if (!via || text.length > MAX_BYTES) return false;

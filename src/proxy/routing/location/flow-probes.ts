@@ -80,7 +80,10 @@ export interface SparePodOfParts {
  * The pod that takes over the flow of a phone over UDP if the one that has it dies; undefined if there is no other. Every pod finds the
  * same one, before and after that death. It is near that pod if any is.
  */
-export function sparePodOf(binding: Binding, { mesh, siteReach }: SparePodOfParts): string | undefined {
+export function sparePodOf(
+  binding: Pick<Binding, 'flow' | 'id' | 'pod'>,
+  { mesh, siteReach }: SparePodOfParts,
+): string | undefined {
   const { id, pod } = binding;
   const others = [mesh.pod, ...mesh.alivePods()].filter((each) => each !== pod);
   const inOrder = orderForCall(others, id, (key) => ({ key, weight: 1 }));

@@ -1,5 +1,4 @@
-import { bracketed } from '../../../common/host-port.ts';
-import { H, MessageEdit, parseMessage, SipMessage, withParam } from '../../../sip/index.ts';
+import type { SipMessage } from '../../../sip/index.ts';
 import type { Runtime } from '../../base/runtime.ts';
 import { writeOptions } from '../../transactions/options-request.ts';
 import type { Transactions } from '../../transactions/transactions.ts';
@@ -7,7 +6,10 @@ import type { Listeners } from '../../transport/listeners.ts';
 import type { Binding } from './binding.ts';
 
 /** How long a phone may take to answer, in ms. */
-const ANSWER_MS = 4_000;
+export const ANSWER_MS = 4_000;
+
+/** The Request-URI of a phone, and the flow along which it gets OPTIONS. */
+export type PingedPhone = Readonly<Pick<Binding, 'contact' | 'flow'>>;
 
 export interface PhonePingsParts {
   readonly listeners: Listeners;
@@ -18,15 +20,15 @@ export interface PhonePingsParts {
 /** Sends OPTIONS to a phone, through whichever pod its flow names. Calls `done` once, with whether any response has come. */
 export function pingPhone(
   { listeners, runtime, transactions }: PhonePingsParts,
-  phone: Pick<Binding, 'contact' | 'flow'>,
+  phone: PingedPhone,
   done: (hasResponded: boolean, response?: SipMessage) => void,
-  { change = (options: string): string => options, limitMs = ANSWER_MS } = {},
+  { hasMaddr = false, limitMs = ANSWER_MS } = {},
 ): void {
   const { lag, random, wheel } = runtime;
   const flow = { ...phone.flow, listener: listeners.nameOf(phone.flow.listener) };
   const hop = listeners.newHop(flow.listener, flow.transport);
   if (!hop) return;
-  const text = change(writeOptions(phone.contact, hop, random));
+  const text = writeOptions(phone.contact, hop, random, { hasMaddr });
   const timer = wheel.set(limitMs, () => {
     lag.afterInput(transactions.giveUp.bind(transactions, client));
   });
@@ -46,17 +48,6 @@ export function pingPhone(
 }
 
 /** Has a phone send its response to this pod instead of the one with its flow. Its NAT then lets this pod in, too. */
-export function openNat(parts: PhonePingsParts, phone: Pick<Binding, 'contact' | 'flow'>): void {
-  pingPhone(parts, phone, () => undefined, { change: withMaddr });
-}
-
-/**
- * Adds this pod's host as `maddr` to the Via, so the response comes here wherever the request came from (RFC 3261
- * §18.2.2).
- */
-function withMaddr(text: string): string {
-  const request = parseMessage(text);
-  if (!(request instanceof SipMessage) || !request.via) return text;
-  const via = withParam(request.vias[0] ?? '', 'maddr', bracketed(request.via.host));
-  return new MessageEdit(request).set(H.Via, via).toString();
+export function openNat(parts: PhonePingsParts, phone: PingedPhone): void {
+  pingPhone(parts, phone, () => undefined, { hasMaddr: true });
 }

@@ -6,6 +6,8 @@ import { AwaitedPhones } from './awaited-phones.ts';
 import { BindingSearch } from './binding-search.ts';
 import { FlowProbes } from './flow-probes.ts';
 import { FlowSearch } from './flow-search.ts';
+import { KeepAlivePings } from './keep-alive-pings.ts';
+import { KeptFlows } from './kept-flows.ts';
 import { NatKeepAlive } from './nat-keep-alive.ts';
 import { NatNeighbours } from './nat-neighbours.ts';
 import { PasswordStamps } from './password-stamps.ts';
@@ -22,6 +24,7 @@ export interface LocationServices {
   readonly bindingSearch: BindingSearch;
   readonly flowProbes: FlowProbes;
   readonly flowSearch: FlowSearch;
+  readonly keepAlivePings: KeepAlivePings;
   readonly natNeighbours: NatNeighbours;
   readonly passwordStamps: PasswordStamps;
   readonly phones: Phones;
@@ -49,12 +52,21 @@ export function buildLocation(given: Given): LocationServices {
   given.inbox.on('findPhone', (from, sought) => {
     flowSearch.answer(from, sought);
   });
+  const keepAlivePings = new KeepAlivePings(given);
+  const keptFlows = new KeptFlows({ ...given, keepAlivePings });
+  given.inbox.on('keepFlow', (from, request) => {
+    keptFlows.keep(from, request);
+  });
+  given.inbox.on('releaseFlow', (from, { id }) => {
+    keptFlows.release(from, id);
+  });
   given.inbox.on('openNat', (_from, phone) => {
     openNat(given, phone);
   });
   return {
     ...parts,
     flowSearch,
+    keepAlivePings,
     phones,
     refreshes: new Refreshes(parts),
     registeringFlows: new RegisteringFlows(given),

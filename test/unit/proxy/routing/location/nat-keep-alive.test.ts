@@ -1,4 +1,5 @@
 import { beforeEach, describe, expect, test } from '@jest/globals';
+import { MESSAGE_LEVEL, type PodMessage } from '../../../../../src/proxy/cluster/pod-message.ts';
 import type { Flow } from '../../../../../src/proxy/transport/flow.ts';
 import { buildResponse, uriOf, H, type SipMessage } from '../../../../../src/sip/index.ts';
 import { CONTACT, newPhonePod, PHONE, REGISTRAR, type PhonePod } from './phone-pod.ts';
@@ -96,28 +97,57 @@ describe('a phone that has missed two keep-alives', () => {
   });
 });
 
+test('a keep-alive has no transaction, and is retransmitted until it is answered', () => {
+  const sent = (): number => pod.sent.filter(({ text }) => text.startsWith('OPTIONS ')).length;
+  register();
+  pod.clock.advance(33_000);
+  expect([pings().length, sent()]).toEqual([2, 8]);
+  pod.clock.advance(10_000);
+  expect(pod.pod.transactions.count).toBe(0);
+  answer();
+  pod.clock.advance(10_000);
+  expect([pings().length, sent()]).toEqual([3, 10]);
+});
+
+/** Pod b announces itself, as release 0.9 or as 0.8. */
+function announce(isOlder = false): void {
+  const vias = [{ listener: 'public', sentBy: '203.0.113.2:5062' }];
+  const clock = pod.runtime.clock.read();
+  const ofRelease = isOlder ? { level: 6 } : { level: MESSAGE_LEVEL, vias };
+  pod.pod.inbox.deliver('b', { kind: 'addresses', addresses: [], others: [], clock, ...ofRelease });
+}
+
+function told(...kinds: string[]): PodMessage[] {
+  return pod.mesh.sent.map(({ message }) => message).filter(({ kind }) => kinds.includes(kind));
+}
+
 describe('the NAT is opened for a spare pod', () => {
   beforeEach(() => {
     pod.mesh.setAlive('b');
   });
 
-  test('by a request that names this one in maddr, and leaves through the pod with the flow', () => {
-    register({ ...PHONE, via: 'b' });
-    pod.clock.advance(2_200);
-    answer(pod.emitted('OPTIONS')[0]?.request);
-    const sent = pod.emitted('OPTIONS').map(({ flow, request }) => [flow, request.via?.maddr]);
-    expect(sent).toEqual([
-      [PHONE, ''],
-      [PHONE, '203.0.113.1'],
-    ]);
-  });
-
-  test('by that pod, if this one has the flow', () => {
+  test('by a request that names it in Via and maddr, and whose response any pod drops in silence', async () => {
+    announce();
     register();
     pod.clock.advance(2_200);
     answer();
-    const message = { kind: 'openNat', contact: CONTACT, flow: { ...PHONE, via: 'a' } };
-    expect(pod.mesh.sent.at(-1)).toEqual({ pod: 'b', message });
+    pod.clock.advance(100);
+    expect(pings().at(-1)?.via).toMatchObject({ host: '203.0.113.2', port: 5062, maddr: '203.0.113.2' });
+    answer();
+    expect(told('openNat', 'handle')).toEqual([]);
+    expect(await pod.metric('rehome_drops_total{reason="stray_response"}')).toBe(0);
+  });
+
+  test.each([
+    ['it runs release 0.8', true, 2_200],
+    ['the keep-alive had to be retransmitted', false, 2_800],
+  ])('by that pod, if %s', (_why, isOlder, answerMs) => {
+    announce(isOlder);
+    register();
+    pod.clock.advance(answerMs);
+    answer();
+    pod.clock.advance(100);
+    expect(told('openNat')).toEqual([{ kind: 'openNat', contact: CONTACT, flow: { ...PHONE, via: 'a' } }]);
   });
 
   test('which has the flow of an idle phone after the death of its pod', () => {
@@ -126,5 +156,44 @@ describe('the NAT is opened for a spare pod', () => {
     pod.clock.advance(2_200);
     answer();
     expect(pod.bindings()).toMatchObject([{ pod: 'a' }]);
+  });
+});
+
+describe('the owner of a binding whose flow another pod has', () => {
+  beforeEach(() => {
+    pod.mesh.setAlive('b');
+    register({ ...PHONE, via: 'b' });
+  });
+
+  test('asks that pod once, and again only when it has dropped the flow', () => {
+    pod.clock.advance(60_000);
+    register({ ...PHONE, via: 'b' });
+    pod.clock.advance(10_000);
+    expect([told('keepFlow').length, pod.emitted('OPTIONS'), pings()]).toEqual([1, [], []]);
+    pod.pod.inbox.deliver('b', { kind: 'flowState', id: pod.bindings()[0].id, state: 'dropped' });
+    pod.clock.advance(2_200);
+    expect(told('keepFlow')).toHaveLength(2);
+  });
+
+  test('sends both OPTIONS through that pod if it runs release 0.8', () => {
+    announce(true);
+    pod.clock.advance(2_200);
+    answer(pod.emitted('OPTIONS')[0]?.request);
+    pod.clock.advance(100);
+    const sent = pod.emitted('OPTIONS').map(({ flow, request }) => [flow, request.via?.maddr]);
+    expect(sent).toEqual([
+      [PHONE, ''],
+      [PHONE, '203.0.113.1'],
+    ]);
+    expect(told('keepFlow')).toEqual([]);
+  });
+
+  test('leaves the keep-alives to that pod once it is upgraded', () => {
+    announce(true);
+    pod.clock.advance(10_000);
+    announce();
+    pod.mesh.sent.length = 0;
+    pod.clock.advance(40_000);
+    expect([told('keepFlow').length, pod.emitted('OPTIONS')]).toEqual([1, []]);
   });
 });
