@@ -5,7 +5,7 @@ import { benchCallCost } from './call-cost.ts';
 import { benchHepRatio, benchRecentRatio } from './capture-ratios.ts';
 import { benchDiskRatio } from './disk-ratio.ts';
 import { benchDrain } from './drain-time.ts';
-import { benchFailover } from './failover-time.ts';
+import { benchFailover, RAISED_LIMIT } from './failover-time.ts';
 import type { Figure } from './figure.ts';
 import { benchLoading, benchManyPods, benchManyShards } from './growth.ts';
 import { benchHeldMemory } from './held-memory.ts';
@@ -120,7 +120,9 @@ export const BENCHMARKS: readonly Benchmark[] = [
     run: async (short) => [
       ...(await benchFailover({ calls: short ? 100 : 1000, signal: 'SIGKILL' })),
       ...(short ? [] : await benchFailover({ calls: 10_000, signal: 'SIGKILL' })),
-      ...(short ? [] : await benchFailover({ calls: 10_000, signal: 'SIGKILL', legsPerSecond: 10_000 })),
+      ...(short
+        ? []
+        : await benchFailover({ calls: 10_000, signal: 'SIGKILL', legsPerSecond: RAISED_LIMIT })),
     ],
   },
   {

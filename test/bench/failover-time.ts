@@ -6,7 +6,7 @@ import { pause, until } from '../../workbench/until.ts';
 import { wallClockMs } from '../../workbench/wall-clock.ts';
 import { CpuMeter, sum } from './cpu-meter.ts';
 import { mustBeZero, type Figure } from './figure.ts';
-import { residentBytesOf } from './process-cost.ts';
+import { cpuMsOf, residentBytesOf } from './process-cost.ts';
 import { HolderProcess } from './holder-process.ts';
 import type { HolderReport } from './holders.ts';
 
@@ -26,7 +26,9 @@ export interface FailoverTimeOptions {
 
 const FIRST_NETWORK = 62;
 export const CALLS_PER_SECOND = 300;
-const BRIEF_BYES_PER_SECOND = 1000;
+/** A limit of legs per second that is far above what a pod can send, so that CPU time decides. */
+export const RAISED_LIMIT = 100_000;
+const BRIEF_BYES_PER_SECOND = 2000;
 const PROTECTED_AFTER_MS = 2000;
 const REST_MS = 2000;
 const MOVED_WITHIN_MS = 30_000;
@@ -96,6 +98,8 @@ export interface Failover {
   ended: number;
   /** CPU time of the survivors per dialog. */
   perDialogMs: number;
+  /** CPU time of the phones per dialog. */
+  phonesPerDialogMs: number;
   /** The highest peak of resident memory among them. */
   readonly peakBytes: number;
 }
@@ -114,16 +118,18 @@ export async function failOver(
   if (!isHeld) await holders.hold(calls, CALLS_PER_SECOND, pod);
   await pause(PROTECTED_AFTER_MS);
   if (!isBrief) await meter.rest(REST_MS);
+  const phonesBeforeMs = cpuMsOf(holders.pid);
   const failedAtMs = wallClockMs();
   const { result: moved, perProcessMs } = await meter.measure(() => {
     victim.signal(signal);
     return waitUntilMoved(holders, survivors, { sinceMs: failedAtMs, legs: 2 * calls });
   });
+  const phonesMs = cpuMsOf(holders.pid) - phonesBeforeMs;
   const ended = await holders.ask({
     do: 'hangUp',
     perSecond: isBrief ? BRIEF_BYES_PER_SECOND : CALLS_PER_SECOND,
   });
-  const perDialogMs = sum(perProcessMs) / Math.max(1, moved.moved / 2);
+  const dialogs = Math.max(1, moved.moved / 2);
   const since = (atMs: number): number =>
     atMs === 0 ? Number.POSITIVE_INFINITY : (atMs - failedAtMs) / 1000;
   return {
@@ -132,7 +138,8 @@ export async function failOver(
     lastSeconds: since(moved.lastAtMs),
     moved,
     ended: ended.calls,
-    perDialogMs,
+    perDialogMs: sum(perProcessMs) / dialogs,
+    phonesPerDialogMs: phonesMs / dialogs,
     peakBytes: Math.max(...survivors.map(({ pid = 0 }) => residentBytesOf(pid, 'VmHWM'))),
   };
 }

@@ -30,6 +30,10 @@ export class HolderProcess {
     return holders;
   }
 
+  get pid(): number {
+    return this.#child.pid ?? 0;
+  }
+
   /** Sets up exactly so many calls through a pod, or rejects. */
   hold(calls: number, perSecond: number, pod: SocketAddress): Promise<void> {
     return placeAll(

@@ -164,6 +164,7 @@ class Line {
   }
 
   #receive(text: string, from: SocketAddress): void {
+    if (text.startsWith('ACK ')) return;
     const message = parseMessage(text, from);
     if (!(message instanceof SipMessage)) throw new Error(`a pod has sent: ${text}`);
     if (message.isRequest) this.#answer(message, from);
@@ -171,7 +172,6 @@ class Line {
   }
 
   #answer(request: SipMessage, from: SocketAddress): void {
-    if (request.method === 'ACK') return;
     const isInvite = request.method === 'INVITE';
     const headers = [[H.Contact, this.#contact] as const];
     const parts = { toTag: 'callee', headers, ...(isInvite && { body: BODY }) };

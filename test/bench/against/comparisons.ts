@@ -1,6 +1,7 @@
 import { sippThere } from '../../sipp/sipp.ts';
 import type { Benchmark } from '../benchmarks.ts';
 import type { BenchOptions } from '../options.ts';
+import { RAISED_LIMIT } from '../failover-time.ts';
 import { REAL_LOAD, SHORT_REAL_LOAD } from '../real-calls.ts';
 import { DEFAULT_HEAP_MIB } from '../real-costs.ts';
 import { BUSY_LOAD, compareBusyHour, compareStarvedOwner, LONG_LOAD } from './busy-hour.ts';
@@ -21,7 +22,7 @@ const SHORT_REST = { settleSeconds: 5, seconds: 3 };
 const PHONES = { phones: 5_000, settleSeconds: 30, seconds: 40 };
 const SHORT_PHONES = { phones: 100, settleSeconds: 4, seconds: 3 };
 /** With the default pace, the time would be that of the pacer. */
-const LARGE = { calls: 10_000, legsPerSecond: 10_000 };
+const LARGE = { calls: 10_000, legsPerSecond: RAISED_LIMIT };
 const LARGE_ROUNDS = 3;
 
 /** Unpacks a commit, and returns the benchmarks that compare the working tree with it. */
