@@ -67,16 +67,14 @@ export class Pacing<T extends Paced> {
     while (taken.length < most && this.#bucket.has(nowMs)) {
       const paced = this.#ready.pop();
       if (paced === undefined) break;
-      const peers = paced.peers.map((each) => this.#peerOf(each, nowMs));
-      const full = peers.find(
-        (peer) => !peer.bucket.has(nowMs) || (paced.isCounted && this.#placesAt(peer) <= 0),
-      );
+      const full = this.#fullPeerOf(paced, nowMs);
       if (full) {
         (paced.isCounted ? full.counted : full.others).push(paced);
         this.#holding.add(full);
         continue;
       }
-      for (const peer of peers) {
+      for (const address of paced.peers) {
+        const peer = this.#peerOf(address, nowMs);
         this.#bucket.take(nowMs);
         peer.bucket.take(nowMs);
         if (paced.isCounted) peer.inFlight++;
@@ -107,6 +105,15 @@ export class Pacing<T extends Paced> {
     for (const peer of this.#holding)
       if (peer.others.size > 0 || this.#placesAt(peer) > 0) next = Math.min(next, peer.bucket.nextMs(nowMs));
     return Math.max(next, this.#bucket.nextMs(nowMs));
+  }
+
+  /** The first peer whose limits hold an entry back. */
+  #fullPeerOf({ isCounted, peers }: T, nowMs: number): Peer<T> | undefined {
+    for (const address of peers) {
+      const peer = this.#peerOf(address, nowMs);
+      if (!peer.bucket.has(nowMs) || (isCounted && this.#placesAt(peer) <= 0)) return peer;
+    }
+    return undefined;
   }
 
   /** Makes as much of what waits for each peer ready as its limits allow. */

@@ -14,9 +14,10 @@ import type { Rehoming } from '../calls/rehoming/rehoming.ts';
 import type { MeshEvents } from '../failover/mesh-events.ts';
 import { TargetHosts } from '../transport/dns/target-hosts.ts';
 import { WatchedNames } from '../transport/dns/watched-names.ts';
-import type { Send } from '../transport/flow.ts';
-import type { Sockets } from '../transport/sockets.ts';
+import type { Receive, Sockets } from '../transport/sockets.ts';
+import type { Wire } from '../transport/wire.ts';
 import { ADDRESSES, inviteFor, replyTo } from './simulated-endpoints.ts';
+import { standIn } from './stand-in.ts';
 
 /** The settings of the real pod that decide which code a takeover runs. */
 export type RehomingPolicy = Pick<ProxyConfig['rehoming'], 'body' | 'method'>;
@@ -30,6 +31,7 @@ const NAME = 'simulated';
  * `flat` copies it, which takes a length of 13 characters or more.
  */
 const POD = flat('simulated-pod-0');
+const BOOT = flat('simulated-boot');
 /** At this pace, no leg waits for its turn. */
 const LEGS_PER_SECOND = 10_000;
 
@@ -38,6 +40,7 @@ export interface SimulatedPodParts {
   readonly dispatcher: Dispatcher;
   readonly meshEvents: MeshEvents;
   readonly rehoming: Rehoming;
+  readonly wire: Wire;
 }
 
 /**
@@ -48,19 +51,27 @@ export class SimulatedPod {
   readonly #pod: SimulatedPodParts;
   /** Messages that the endpoints have not replied to yet. */
   readonly #sent: { address: string; text: string }[] = [];
+  #arrive: Receive | undefined;
   #calls = 0;
-  #owner: Owner = { epoch: 1, pod: POD, boot: NAME };
+  #owner: Owner = { epoch: 1, pod: POD, boot: BOOT };
 
   /** `runtime` must not be that of the real pod, whose log and metrics would show the calls. */
   constructor(runtime: Runtime, rehoming: RehomingPolicy) {
     const config = simulatedConfig(rehoming);
-    const mesh = new MeshView(
-      POD,
-      meshOfOnePod(() => this.#owner),
-    );
+    const mesh = new MeshView(POD, standIn(meshOfOnePod(() => this.#owner)));
     const replies = new RepeatedTask(runtime.wheel, 0, () => {
       this.reply();
       return false;
+    });
+    const sockets = simulatedSockets({
+      send: ({ address }, text) => {
+        this.#sent.push({ address, text });
+        replies.wake();
+      },
+      start: (receive) => {
+        this.#arrive = receive;
+        return Promise.resolve();
+      },
     });
     const hostNames = new WatchedNames(runtime);
     this.#pod = newPod({
@@ -71,12 +82,10 @@ export class SimulatedPod {
       relayChannel: { ask: () => undefined, close: () => Promise.resolve() },
       targetHosts: new TargetHosts(hostNames),
       tokens: new TokenKeys(config.mesh.keys),
-      sockets: simulatedSockets(({ address }, text) => {
-        this.#sent.push({ address, text });
-        replies.wake();
-      }),
+      sockets: standIn(sockets),
       touchReport: () => undefined,
     });
+    void this.#pod.wire.start(this.#pod.dispatcher.receive);
   }
 
   /** Begins the next takeover, unless the last one is still under way. The first steps also add a call each. */
@@ -96,7 +105,7 @@ export class SimulatedPod {
 
   #receive(text: string, address: string): void {
     const flow = { listener: NAME, transport: 'UDP', address, port: SIP_PORT } as const;
-    this.#pod.dispatcher.receive(flat(text), flow);
+    this.#arrive?.(flat(text), flow);
   }
 
   /** Turns the calls into copies, as a standby has them, and takes them over in the next epoch. */
@@ -111,7 +120,7 @@ export class SimulatedPod {
     const previous = { ...this.#owner, pod: 'dead' };
     events.dispatch({ kind: 'member', pod: previous.pod, alive: false, reason: '' });
     const epoch = previous.epoch + 1;
-    this.#owner = { epoch, pod: POD, boot: NAME };
+    this.#owner = { epoch, pod: POD, boot: BOOT };
     events.dispatch({
       kind: 'takenOver',
       shard: NAME,
@@ -177,10 +186,10 @@ function meshOfOnePod(ownerOf: () => Owner): ViewedMesh {
   };
 }
 
-function simulatedSockets(send: Send): Sockets {
+function simulatedSockets({ send, start }: Pick<Sockets, 'send' | 'start'>): Sockets {
   return {
     send,
-    start: () => Promise.resolve(),
+    start,
     close: () => Promise.resolve(),
     connectionTo: () => undefined,
     hasConnection: () => false,
