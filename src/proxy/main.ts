@@ -13,6 +13,7 @@ import type { CheckedStore } from '../mesh/node/voter-check.ts';
 import { sharedClock, systemClock } from '../runtime/clock.ts';
 import { Descriptors } from '../runtime/descriptors.ts';
 import { FollowedFile, type ReadFile } from '../runtime/followed-file.ts';
+import { CompilerPause } from '../runtime/compiler-pause.ts';
 import { HeapGrowth } from '../runtime/heap-growth.ts';
 import { newLogger, reportOutput, type Logger } from '../runtime/logger.ts';
 import { MemoryBudget } from '../runtime/memory-budget.ts';
@@ -76,7 +77,7 @@ const ANNOUNCE_MS = 1_000;
 
 /** How long a pod whose drain has ended calls stays, so that the operator reads their number and writes an Event, in ms. */
 const LAST_REPORT_MS = 3_000;
-/** A takeover of at least this many records prepares the heap for load, since the pod probably gets thousands in all. */
+/** A takeover of at least this many records prepares V8 for a burst, since the pod probably gets thousands in all. */
 const MANY_RECORDS = 200;
 /** Exit code of a proxy that its cluster has given up. */
 const EXIT_REMOVED = 3;
@@ -365,6 +366,7 @@ function openMesh(
 ): Promise<MeshNode> {
   const heap = new HeapGrowth(sharedClock);
   heap.follow(() => lag.messages);
+  const compilerPause = new CompilerPause(sharedClock);
   return MeshNode.open({
     config,
     log,
@@ -386,7 +388,10 @@ function openMesh(
     source: { read: (shard, key) => built().pod.records.read(shard, key) },
     onEffect: (effect) => {
       const { listed, pod } = built();
-      if (effect.kind === 'takenOver' && effect.records.length >= MANY_RECORDS) heap.expectLoad();
+      if (effect.kind === 'takenOver' && effect.records.length >= MANY_RECORDS) {
+        heap.expectLoad();
+        compilerPause.begin();
+      }
       listed?.update(effect);
       pod.meshEvents.dispatch(effect);
     },
