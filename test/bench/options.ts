@@ -5,11 +5,12 @@ export const USAGE = `npm run bench [-- options]
   --short           a quick run that shows that everything works; its figures mean little
   --only NAME       only the benchmarks whose name contains NAME: real, parse, cost, tcp, standby, overload, receiver, disk,
                     capture, routing, kill, stop, move, drain, recorded, operator, idle, growth, media, servers, sites, memory,
-                    sizing, peer, rehome; with --against: real, limit, busy, long, starved, rest,
+                    sizing, peer, rehome; with --against: real, limit, busy, long, starved, bailouts, rest,
                     phones, cost, single, kill, large, cold
   --peer NAME       only the ratios of CPU time, with this other proxy: kamailio
   --against COMMIT  compares CPU time, memory and failover time with those of a commit, or of "last-release"
-  --rounds N        the number of rounds of --against; 10 by default, 2 with --short, and 1 for busy, long and starved
+  --rounds N        the number of rounds of --against; 10 by default, 2 with --short, and 1 for busy, long, starved
+                    and bailouts
   --json FILE       also writes the results as JSON
   --help            this text
 

@@ -11,7 +11,7 @@ import { makeLastAWitness } from './witness.ts';
 
 const FIRST_NETWORK = 60;
 const KAMAILIO = { host: 21, port: 5060 };
-const RING_SECONDS = 4;
+export const RING_SECONDS = 4;
 
 /** The rate of a run, and its times in s. */
 export interface RealLoad {
@@ -29,9 +29,11 @@ export const REAL_LOAD: RealLoad = { perSecond: 50, talkSeconds: 30, leadSeconds
 export const SHORT_REAL_LOAD: RealLoad = { perSecond: 50, talkSeconds: 1, leadSeconds: 6, seconds: 3 };
 
 /** A proxy that runs. */
-interface Proxy {
+export interface Proxy {
   address: SocketAddress;
   pids: readonly number[];
+  /** The file with the output of the pod that gets the calls. */
+  log?: string;
   stop(): Promise<void>;
 }
 
@@ -49,17 +51,19 @@ export interface RealCost {
   failed: number;
 }
 
-/** What the pods may use; by default, the whole machine. */
-export interface PodLimits {
+/** How the pods run. By default, they may use the whole machine. */
+export interface PodOptions {
   /** Gives each pod the heap of a container with twice as much memory. */
   heapMib?: number;
   /** The owner's CPU limit, from the moment at which the cluster is ready. */
   ownerCores?: number;
+  nodeOptions?: string;
 }
 
 /** Owner, standby and witness. */
-export function podsOf({ program, heapMib, ownerCores }: PodLimits & { program?: string } = {}): StartProxy {
-  const launcher = heapMib === undefined ? [] : ['env', `NODE_OPTIONS=--max-old-space-size=${heapMib}`];
+export function podsOf({ program, heapMib, ownerCores, nodeOptions = '' }: PodOptions & { program?: string } = {}): StartProxy {
+  const heap = heapMib === undefined ? '' : `--max-old-space-size=${heapMib}`;
+  const launcher = ['env', `NODE_OPTIONS=${heap} ${nodeOptions}`];
   return async (network, callee) => {
     const places = [0, 1, 2].map((index) => ({ ...placeOf(network, index), launcher }));
     const configure = makeLastAWitness;
@@ -68,6 +72,7 @@ export function podsOf({ program, heapMib, ownerCores }: PodLimits & { program?:
     return {
       address: places[0].public,
       pids: cluster.pods.map(({ pid }) => pid),
+      log: cluster.pods[0].files.log,
       stop: () => {
         limit?.lift();
         return cluster.stop();
@@ -88,7 +93,12 @@ export const oneKamailio: StartProxy = async (network, callee) => {
 };
 
 /** Gives all proxies calls that ring and last, at the same time, so that changes in the speed of the machine hit them alike. */
-export async function realCallsThrough(starts: readonly StartProxy[], load: RealLoad): Promise<RealCost[]> {
+export function realCallsThrough(starts: readonly StartProxy[], load: RealLoad): Promise<RealCost[]> {
+  return withCalls(starts, (calls, proxy) => costOf(calls, proxy, load));
+}
+
+/** Starts each proxy with phones of its own, and then uses all at the same time. */
+export async function withCalls<Result>(starts: readonly StartProxy[], use: (calls: CallLoad, proxy: Proxy) => Promise<Result>): Promise<Result[]> {
   const started: { stop(): Promise<void> }[] = [];
   try {
     const scenes: [CallLoad, Proxy][] = [];
@@ -100,7 +110,7 @@ export async function realCallsThrough(starts: readonly StartProxy[], load: Real
       started.push(proxy);
       scenes.push([calls, proxy]);
     }
-    return await Promise.all(scenes.map(([calls, proxy]) => costOf(calls, proxy, load)));
+    return await Promise.all(scenes.map(([calls, proxy]) => use(calls, proxy)));
   } finally {
     for (const each of started) await each.stop();
   }

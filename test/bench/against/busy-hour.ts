@@ -1,6 +1,6 @@
 import { sum } from '../cpu-meter.ts';
 import { mustBeZero, type Figure } from '../figure.ts';
-import { podsOf, realCallsThrough, type PodLimits, type RealCost, type RealLoad } from '../real-calls.ts';
+import { podsOf, realCallsThrough, type PodOptions, type RealCost, type RealLoad } from '../real-calls.ts';
 import { ALLOWANCE, CALL_ALLOWANCE, compareRounds, roundLine, type Pair, type Version } from './rounds.ts';
 import { bundleOf } from './versions.ts';
 
@@ -54,7 +54,7 @@ async function runRounds(
   versions: Pair<Version>,
   rounds: number,
   load: RealLoad,
-  limits: PodLimits = {},
+  limits: PodOptions = {},
 ): Promise<Pair<RealCost>[]> {
   const starts = [versions.commit, versions.tree].map((each) =>
     podsOf({ ...limits, program: bundleOf(each) }),

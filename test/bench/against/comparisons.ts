@@ -4,6 +4,7 @@ import type { BenchOptions } from '../options.ts';
 import { RAISED_LIMIT } from '../failover-time.ts';
 import { REAL_LOAD, SHORT_REAL_LOAD } from '../real-calls.ts';
 import { DEFAULT_HEAP_MIB } from '../real-costs.ts';
+import { compareBailouts } from './bailouts.ts';
 import { BUSY_LOAD, compareBusyHour, compareStarvedOwner, LONG_LOAD } from './busy-hour.ts';
 import { compareCallCost } from './call-cost.ts';
 import { compareDeckCheck } from './deck-check.ts';
@@ -55,6 +56,11 @@ export function comparisonsWith(revision: string, { rounds, slowRounds }: BenchO
       name: 'starved',
       isPossible: sippThere,
       run: async (short) => (short ? [] : compareStarvedOwner(versions, slowRounds)),
+    },
+    {
+      name: 'bailouts',
+      isPossible: sippThere,
+      run: async (short) => (short ? [] : compareBailouts(versions, slowRounds, BUSY_LOAD)),
     },
     { name: 'rest', run: (short) => compareRest(versions, short ? SHORT_REST : REST) },
     { name: 'phones', run: (short) => compareIdlePhones(versions, short ? SHORT_PHONES : PHONES) },
