@@ -360,12 +360,12 @@ async function untilStop({ removed }: MeshView, log: Logger): Promise<void> {
 
 function openMesh(
   config: ProxyConfig,
-  { clock, lag, log, metrics, random, wallMs }: Runtime,
+  { clock, lag, log, loop, metrics, random, wallMs }: Runtime,
   { hostNames, keys, voterFile }: Pick<ProxyProcess, 'keys' | 'voterFile'> & Pick<Pod, 'hostNames'>,
   built: () => { listed: ListedShards | undefined; pod: Pod },
 ): Promise<MeshNode> {
   const heap = new HeapGrowth(sharedClock);
-  heap.follow(() => lag.messages);
+  heap.follow(loop, () => lag.messages);
   const compilerPause = new CompilerPause(sharedClock);
   return MeshNode.open({
     config,
