@@ -68,7 +68,12 @@ export class HeapGrowth {
 
   /** Adjusts the heap's growth to the load each second. `messages` returns how many have arrived so far. */
   follow(loop: Pick<LoopClock, 'idleMs'>, messages: () => number): void {
-    const before = { ...this.#heap.sizes(), atMs: this.#clock.nowMs(), idleMs: loop.idleMs(), messages: messages() };
+    const before = {
+      ...this.#heap.sizes(),
+      atMs: this.#clock.nowMs(),
+      idleMs: loop.idleMs(),
+      messages: messages(),
+    };
     this.#clock.after(LOOK_MS, () => {
       const nowMs = this.#clock.nowMs();
       const elapsedMs = nowMs - before.atMs;

@@ -29,9 +29,9 @@ export interface RequestRules {
   contentTypes?: readonly string[];
   /** Media types of possible responses; the sender must accept one of them. */
   answerTypes?: readonly string[];
-  maxBytes?: number;
+  maxBytes?: number | undefined;
   /** Longest Request-URI; a longer one gets 414 before it is parsed. */
-  maxUriBytes?: number;
+  maxUriBytes?: number | undefined;
   /**
    * Whether the request will be relayed; true by default. Then it needs a hop left, but what only its recipient uses may be
    * malformed or unsupported (RFC 3261 §16.3).

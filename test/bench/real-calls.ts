@@ -61,7 +61,12 @@ export interface PodOptions {
 }
 
 /** Owner, standby and witness. */
-export function podsOf({ program, heapMib, ownerCores, nodeOptions = '' }: PodOptions & { program?: string } = {}): StartProxy {
+export function podsOf({
+  program,
+  heapMib,
+  ownerCores,
+  nodeOptions = '',
+}: PodOptions & { program?: string } = {}): StartProxy {
   const heap = heapMib === undefined ? '' : `--max-old-space-size=${heapMib}`;
   const launcher = ['env', `NODE_OPTIONS=${heap} ${nodeOptions}`];
   return async (network, callee) => {
@@ -98,7 +103,10 @@ export function realCallsThrough(starts: readonly StartProxy[], load: RealLoad):
 }
 
 /** Starts each proxy with phones of its own, and then uses all at the same time. */
-export async function withCalls<Result>(starts: readonly StartProxy[], use: (calls: CallLoad, proxy: Proxy) => Promise<Result>): Promise<Result[]> {
+export async function withCalls<Result>(
+  starts: readonly StartProxy[],
+  use: (calls: CallLoad, proxy: Proxy) => Promise<Result>,
+): Promise<Result[]> {
   const started: { stop(): Promise<void> }[] = [];
   try {
     const scenes: [CallLoad, Proxy][] = [];

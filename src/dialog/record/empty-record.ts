@@ -14,19 +14,25 @@ import type {
  * start from these, so V8 gives them the same layout, and code that it has compiled for new calls also serves those that are taken over.
  */
 
+/**
+ * What a time holds before it is set to 0. V8 would otherwise lay the member out for small integers, and the first real time
+ * would change that layout, and discard all code that was compiled for records.
+ */
+const FRACTION = 0.5;
+
 export function emptyRecord(legs: EditableRecord['legs']): EditableRecord {
-  return {
+  const record: EditableRecord = {
     id: '',
     shard: '',
     epoch: 0,
     version: 0,
     state: 'early',
-    createdMs: 0,
-    answeredMs: 0,
-    negotiatedMs: 0,
+    createdMs: FRACTION,
+    answeredMs: FRACTION,
+    negotiatedMs: FRACTION,
     legs,
     open: [],
-    ringMs: 0,
+    ringMs: FRACTION,
     requestUri: '',
     sentRequestUri: '',
     numbers: undefined,
@@ -59,10 +65,12 @@ export function emptyRecord(legs: EditableRecord['legs']): EditableRecord {
     passed: undefined,
     clock: undefined,
   };
+  record.createdMs = record.answeredMs = record.negotiatedMs = record.ringMs = 0;
+  return record;
 }
 
 export function emptyLeg(): EditableLeg {
-  return {
+  const leg: EditableLeg = {
     callId: '',
     local: '',
     localTag: '',
@@ -116,9 +124,11 @@ export function emptyLeg(): EditableLeg {
     registeredAs: '',
     secret: '',
     lastInvite: undefined,
-    aliveMs: 0,
+    aliveMs: FRACTION,
     isUnconfirmed: false,
   };
+  leg.aliveMs = 0;
+  return leg;
 }
 
 export function emptyOpenRequest(): OpenRequest {

@@ -25,7 +25,7 @@ export interface ServerEntry {
   /** A CANCEL of this INVITE has come. Whoever has waited before passing the INVITE on checks this. */
   isCancelled?: true;
   /** Runs on a CANCEL of this INVITE, with that CANCEL; set by its user. */
-  cancel?: (cancel: SipMessage) => void;
+  cancel?: ((cancel: SipMessage) => void) | undefined;
 }
 
 /** A server transaction with its request, which the pod keeps until the final response; for a 2xx to an INVITE, longer. */
@@ -55,7 +55,7 @@ export interface ClientRequest {
   branch: string;
   flow: Path;
   /** The leg to whose endpoint the request is passed on, in the order of `LegQueues`. */
-  leg?: Leg;
+  leg?: Leg | undefined;
   /**
    * Checked before each retransmission of a request. Without the lease, the pod sends none of its own (protocol §4);
    * a response still counts, and so does a timeout.

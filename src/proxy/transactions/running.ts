@@ -41,11 +41,11 @@ export interface Running {
   isAnswered: boolean;
   isOver: boolean;
   /** Set if the sender of a received request has another flow by now. */
-  newFlow?: Flow;
+  newFlow: Flow | undefined;
   /** Set for a request with several paths until its receiver responds, or for good if a stranger may respond, too. */
-  walk?: PathWalk | undefined;
+  walk: PathWalk | undefined;
   /** The leg in whose queue the request is. */
-  leg?: Leg | undefined;
+  leg: Leg | undefined;
 }
 
 /** A transaction that has no user and no timers yet. */
@@ -68,6 +68,9 @@ export function newRunning(
     account,
     isAnswered: false,
     isOver: false,
+    newFlow: undefined,
+    walk: undefined,
+    leg: undefined,
   };
 }
 

@@ -155,7 +155,7 @@ export class Transactions {
     const ofNonInvite = flow.via === undefined ? options : this.#options.overDatagrams;
     const tx =
       request.method === 'INVITE' ? createInviteServer(options) : createNonInviteServer(request, ofNonInvite);
-    const handle: ServerHandle = { tx, key, request, flow };
+    const handle: ServerHandle = { tx, key, request, flow, cancel: undefined };
     const running = newRunning(this.#servers, handle, account);
     this.#servers.set(key, running);
     this.#apply(running, { type: 'start' });

@@ -13,15 +13,26 @@ const TRACE = `--import=data:text/javascript,${encodeURIComponent(
 const WINDOW = { before: 0.5, seconds: 3 };
 
 /** How often V8 leaves optimized code in the owner of a new cluster, when its first calls are answered, and when they end. */
-export async function compareBailouts(versions: Pair<Version>, rounds: number, load: RealLoad): Promise<Figure[]> {
+export async function compareBailouts(
+  versions: Pair<Version>,
+  rounds: number,
+  load: RealLoad,
+): Promise<Figure[]> {
   const starts = SIDES.map((side) => podsOf({ program: bundleOf(versions[side]), nodeOptions: TRACE }));
   const events = { answer: RING_SECONDS, 'hang-up': RING_SECONDS + load.talkSeconds };
   const counts: number[][][] = [];
   while (counts.length < rounds)
     counts.push(
       await withCalls(starts, async (calls, proxy) => {
-        const run = calls.run(proxy.address, load.perSecond, events['hang-up'] + WINDOW.seconds, load.talkSeconds);
-        const found = await Promise.all(Object.values(events).map((seconds) => bailoutsAround(seconds, proxy)));
+        const run = calls.run(
+          proxy.address,
+          load.perSecond,
+          events['hang-up'] + WINDOW.seconds,
+          load.talkSeconds,
+        );
+        const found = await Promise.all(
+          Object.values(events).map((seconds) => bailoutsAround(seconds, proxy)),
+        );
         calls.cutOff();
         await run;
         return found;

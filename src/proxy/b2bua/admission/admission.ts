@@ -82,7 +82,7 @@ export class Admission {
     const left = wasCounted
       ? (): void => undefined
       : limits.enter(request.method, flow, this.#demandOf(applicant));
-    if (typeof left === 'function') return { [STEP]: 'counted', addressee, flow, left, request, wasCounted };
+    if (typeof left === 'function') return { addressee, flow, left, request, wasCounted, [STEP]: 'counted' };
     if (left === 'target_call_limit' && addressee.kind === 'route') {
       const { next, target } = addressee.route;
       limitReports.targetFull(target, next?.target);

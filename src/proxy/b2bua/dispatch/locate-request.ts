@@ -88,6 +88,13 @@ const DEFAULT_MESSAGE_BYTES = 32_768;
 /** No subscription begins when this share of the room for calls is taken. */
 const SUBSCRIPTIONS_SHARE = 0.9;
 
+const IN_DIALOG_RULES: RequestRules = {
+  extensions: EXTENSIONS,
+  maxBytes: undefined,
+  maxUriBytes: undefined,
+  isRelayed: true,
+};
+
 /** Methods that are allowed only inside dialogs. */
 const IN_DIALOG: ReadonlySet<string> = new Set(['ACK', 'BYE', 'PRACK', 'UPDATE']);
 
@@ -194,7 +201,7 @@ export class RequestLocator {
   }
 
   #rulesFor({ method, toTag }: SipMessage): RequestRules {
-    if (toTag !== '') return { extensions: EXTENSIONS };
+    if (toTag !== '') return IN_DIALOG_RULES;
     const maxBytes = this.#messageBytes;
     return { extensions: EXTENSIONS, maxBytes, maxUriBytes: MAX_URI_BYTES, isRelayed: method !== 'OPTIONS' };
   }

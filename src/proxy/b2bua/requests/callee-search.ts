@@ -439,6 +439,10 @@ export class CalleeSearch {
       method: 'INVITE',
       branch: forwarded.branch,
       flow,
+      // With these, V8 gives the INVITE the layout of a request within a call.
+      account: undefined,
+      leg: undefined,
+      mayRetransmit: undefined,
     };
   }
 

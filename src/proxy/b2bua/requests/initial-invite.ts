@@ -8,7 +8,7 @@ import type { LegHop } from '../../../dialog/addresses/hop.ts';
 import { findOpen } from '../../../dialog/record/open-request.ts';
 import { asRelayed } from '../../../dialog/messages/unavailable.ts';
 import type { TimerEntry } from '../../../runtime/timing-wheel.ts';
-import { H, parseMessage, sdpOf, SipMessage } from '../../../sip/index.ts';
+import { flat, H, parseMessage, sdpOf, SipMessage } from '../../../sip/index.ts';
 import type { LimitReports } from '../../base/limit-reports.ts';
 import type { Runtime } from '../../base/runtime.ts';
 import type { Call } from '../../calls/call.ts';
@@ -187,7 +187,7 @@ export class InitialInvite implements SearchUser, Setup {
   /** Replicates the call with the CANCEL of an INVITE before that INVITE is sent, so that a standby could cancel it. */
   beforeSending(invite: ClientRequest, send: (invite: ClientRequest) => void): void {
     const parsed = parseMessage(invite.text);
-    this.#cancelText = parsed instanceof SipMessage ? buildCancel(parsed, [GOES_ON]) : '';
+    this.#cancelText = parsed instanceof SipMessage ? flat(buildCancel(parsed, [GOES_ON])) : '';
     this.#invites++;
     this.#save(() => {
       this.#exclusive.beforeCalling(() => {
