@@ -1,5 +1,5 @@
 import { decimal } from '../common/decimal.ts';
-import { parseCSeq } from './cseq.ts';
+import { parseCSeq, type CSeq } from './cseq.ts';
 import { firstOfList, splitList } from './header-list.ts';
 import { H, headerId, type HeaderId } from './header-names.ts';
 import { headerValue, indexHeaders, MAX_LINE_LENGTH, type HeaderTable } from './header-table.ts';
@@ -14,6 +14,9 @@ import { cutTrimmed } from './whitespace.ts';
 
 /** Start of every branch of RFC 3261 (§8.1.1.7). */
 export const MAGIC_COOKIE = 'z9hG4bK';
+
+/** With its members in the order of `parseCSeq`, V8 would store every CSeq number as a fraction. */
+const NO_CSEQ: CSeq = { method: '', number: NaN };
 
 /**
  * A SIP message as received: one latin1 string, so that lengths count bytes and unchanged headers leave byte for byte.
@@ -66,9 +69,9 @@ export class SipMessage {
     if (end < text.length) this.text = text.slice(0, end);
     this.body = this.text.slice(bodyStart);
 
-    const cseq = parseCSeq(this.get(H.CSeq) ?? '');
-    this.cseq = cseq?.number ?? NaN;
-    this.cseqMethod = cseq?.method ?? '';
+    const cseq = parseCSeq(this.get(H.CSeq) ?? '') ?? NO_CSEQ;
+    this.cseq = cseq.number;
+    this.cseqMethod = cseq.method;
     this.status = startLine.status;
     this.isRequest = startLine.status === 0;
     this.method = this.isRequest ? startLine.method : this.cseqMethod;

@@ -70,7 +70,7 @@ export function emptyRecord(legs: EditableRecord['legs']): EditableRecord {
 }
 
 export function emptyLeg(): EditableLeg {
-  const leg: EditableLeg = {
+  return withoutAliveTime({
     callId: '',
     local: '',
     localTag: '',
@@ -126,7 +126,10 @@ export function emptyLeg(): EditableLeg {
     lastInvite: undefined,
     aliveMs: FRACTION,
     isUnconfirmed: false,
-  };
+  });
+}
+
+function withoutAliveTime(leg: EditableLeg): EditableLeg {
   leg.aliveMs = 0;
   return leg;
 }

@@ -92,48 +92,25 @@ export function cdrOfCall(record: DialogRecord, end: CallEnd, context: CdrContex
   const { formerPods, legs, replacement } = record;
   const [caller, callee] = [firstCallerOf(record), replacement?.first ?? legs[1]];
   const endGuessed = end.isGuess === true;
-  const times = allTimesOf(record, end, context);
+  const { lastAlive, ...times } = allTimesOf(record, end, context);
   const { statusLine, calleeStatusLine } = statusLinesOf(record, end);
   const { sentRequestUri, destination, destinationTransport } = sentInviteOf(record, callee);
   const { cause, status } = end;
   const target = firstTargetOf(record);
   const last = { cause, destination, start: times.start, status, target, endMs: endOf(record, end, context) };
-  const { endedBy, reason } = hangUpOf(record, end);
-  const invitation = invitationOf(record, sentRequestUri, end);
-  const { calleeMedia, callerMedia, codec } = audioOf(record, end);
-  const { calleePackets, callerPackets, mediaRelay, mos } = mediaOf(end.media);
-  const { prefix, rate, row } = rowFields(record);
-  // After a spread, V8 would add each further member by a slow call.
   return withDiagnosis(record, end, {
     cdr: publicPartOf(record.id),
     revision: revisionFor(record, endGuessed),
     cluster,
-    start: times.start,
-    ring: times.ring,
-    answer: times.answer,
-    end: times.end,
-    durationMs: times.durationMs,
+    ...times,
     endGuessed,
     status: end.status,
     statusLine,
     calleeStatusLine,
     cause: end.cause,
     rule: end.rule ?? '',
-    endedBy,
-    reason,
-    from: invitation.from,
-    to: invitation.to,
-    requestUri: invitation.requestUri,
-    calledNumber: invitation.calledNumber,
-    callingNumber: invitation.callingNumber,
-    sentRequestUri,
-    assertedIdentity: invitation.assertedIdentity,
-    privacy: invitation.privacy,
-    callId: invitation.callId,
-    calleeCallId: invitation.calleeCallId,
-    transferOf: invitation.transferOf,
-    source: invitation.source,
-    sourceTransport: invitation.sourceTransport,
+    ...hangUpOf(record, end),
+    ...invitationOf(record, sentRequestUri, end),
     destination,
     destinationTransport,
     listener: caller.firstListener || caller.listener,
@@ -143,19 +120,12 @@ export function cdrOfCall(record: DialogRecord, end: CallEnd, context: CdrContex
     shard: record.shard,
     pods: formerPods.length === 0 ? [podNameOf(pod)] : [...new Set([...formerPods, pod].map(podNameOf))],
     servers: serversOf(record),
-    callerMedia,
-    calleeMedia,
-    codec,
-    mediaRelay,
-    callerPackets,
-    calleePackets,
-    mos,
-    lastAlive: times.lastAlive,
+    ...audioOf(record, end),
+    ...mediaOf(end.media),
+    lastAlive,
     account: unmaskedTextOf(caller.login),
     attempts: attemptsOf(record, last, (ms) => timeText(record.createdMs + ms + context.offsetMs)),
-    row,
-    prefix,
-    rate,
+    ...rowFields(record),
     headers: namedTexts(record.cdrHeaders),
     fields: namedTexts(record.terms?.fields),
     sourceTarget: caller.target,
