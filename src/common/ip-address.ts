@@ -120,3 +120,8 @@ function countGroups(part: string, mayEndInIPv4: boolean): number {
 function isGroup(text: string): boolean {
   return IPV6_GROUP.test(text);
 }
+
+/** Whether an IP address is one at which a machine reaches only itself. */
+export function isLoopback(address: string): boolean {
+  return address === '::1' || /^(?:::ffff:)?127\./.test(address);
+}

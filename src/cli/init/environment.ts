@@ -1,6 +1,7 @@
 import { isIP, isIPv4 } from 'node:net';
-import type { FindAddresses } from '../../runtime/address-lookup.ts';
-import { UsageError } from '../../runtime/usage-error.ts';
+import { networkInterfaces } from 'node:os';
+import { isLoopback } from '../../common/ip-address.ts';
+import { SYSTEM_NAMES, type FindAddresses } from '../../runtime/address-lookup.ts';
 import { podEnvironment } from '../../schema/config/proxy-config-environment.ts';
 import type { Machine } from './setup.ts';
 
@@ -27,20 +28,28 @@ export function environmentFile(environment: Environment): string {
   return `# The values of this machine for the variables in config.yaml.\n${lines.join('')}`;
 }
 
+/** Looks a machine up. On its own machine, a host name often stands for a loopback address, and then gets this machine's addresses. */
+export async function findMachine(name: string): Promise<readonly string[]> {
+  const found = await SYSTEM_NAMES.find(name);
+  if (found.length === 0 || !found.every(isLoopback)) return found;
+  return Object.values(networkInterfaces()).flatMap((all = []) => all.map(({ address }) => address));
+}
+
 /**
- * The IP address of a machine. A name is looked up, so that the ACKs and BYEs of peers do not depend on their DNS; undefined
- * if no listener needs its address. Rejects with UsageError.
+ * The address of a machine for its listeners; undefined if none needs it. A name is looked up, so that the ACKs and BYEs of peers do
+ * not depend on their DNS. It stays a name if it has no single IPv4 address here, as on a workstation outside the machines' network.
  */
 export async function addressOf(machine: Machine, find: FindAddresses): Promise<string | undefined> {
   const { host, inside, isWitness, outside } = machine;
   if (isIP(host) !== 0) return host;
   if (isWitness || (inside !== undefined && outside !== undefined)) return undefined;
   const found = await find(host).catch(() => []);
-  // On its own machine, a host name often stands for a loopback address.
-  const [address, ...others] = new Set(found.filter((each) => isIPv4(each) && !each.startsWith('127.')));
-  if (address !== undefined && others.length === 0) return address;
-  const here = found.length === 0 ? 'has no address here' : `is ${found.join(', ')} here`;
-  throw new UsageError(
-    `${host} ${here}, but Contact needs the one IPv4 address at which peers reach it: name the machines by their addresses, or add both --outside and --inside`,
-  );
+  const [address = host, ...others] = new Set(found.filter((each) => isIPv4(each) && !isLoopback(each)));
+  return others.length === 0 ? address : host;
+}
+
+/** What to do for a machine whose address is still a name; '' for any other. */
+export function addressAdvice(address: string | undefined): string {
+  if (address === undefined || isIP(address) !== 0) return '';
+  return `  ${address} has no single IPv4 address here. Write its address into POD_IP in the file environment, or its peers need DNS for each BYE.\n`;
 }

@@ -1,6 +1,7 @@
 import type { IncomingHttpHeaders, IncomingMessage } from 'node:http';
 import { isIP } from 'node:net';
 import { hostname } from 'node:os';
+import { isLoopback } from '../../common/ip-address.ts';
 import { areEqualSecrets } from '../../runtime/equal-secrets.ts';
 import { hadProxyHeader } from './balancer-connections.ts';
 
@@ -83,10 +84,6 @@ function refusalOfBrowser({ changes, isPrivate }: Protection, client: Client): s
   if (isPrivate && namesForeignHost(headers))
     return 'name the pod by its IP address or as localhost, or give its token';
   return undefined;
-}
-
-function isLoopback(address: string): boolean {
-  return address === '::1' || /^(?:::ffff:)?127\./.test(address);
 }
 
 /** Whether a proxy has passed a request on, so that its source address says nothing about its sender. */

@@ -1,9 +1,10 @@
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
 import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { networkInterfaces, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parse } from 'yaml';
 import { runInit } from '../../../../src/cli/init/command.ts';
+import { findMachine } from '../../../../src/cli/init/environment.ts';
 import { UNIT } from '../../../../src/cli/init/systemd-unit.ts';
 import { planConfigChange } from '../../../../src/cli/plan/config-change.ts';
 import { podAt } from '../../../../src/cli/pods/ask-pods.ts';
@@ -95,13 +96,18 @@ test.each([
   );
 });
 
-test.each([
-  ['self', 'self is 127.0.1.1 here'],
-  ['twice', 'twice is 10.0.0.14, 198.51.100.14 here'],
-  ['unknown', 'unknown has no address here'],
-])('the machine %s is refused with a remedy, since its name does not tell its address', async (name, why) => {
-  const { stderr } = await init({ machines: `a.example.com,b.example.com,${name}` });
-  expect([stderr, readdirSync(dir)]).toEqual([expect.stringMatching(`${why}.*--outside and --inside`), []]);
+test.each(['self', 'twice', 'unknown'])(
+  'the machine %s keeps its name, which does not tell its address, and the output says what to do',
+  async (name) => {
+    const { stdout } = await init({ machines: `a.example.com,b.example.com,${name}` });
+    expect(stdout.match(/\S+(?= has no single IPv4 address)/g)).toEqual([name]);
+    expect(configOf('edge-2').listeners.map(({ advertise }) => advertise.address)).toEqual([name, name]);
+  },
+);
+
+test('a name that stands for loopback gets the addresses of this machine', async () => {
+  const own = Object.values(networkInterfaces()).flatMap((all) => all.map(({ address }) => address));
+  expect(await findMachine('localhost')).toEqual(own);
 });
 
 test('tokens have a key of their own', async () => {
