@@ -63,6 +63,8 @@ async function callThrough({ place }: StaticPod): Promise<WebPage> {
         configure: (config) => {
           const [callers, ...others] = config['listeners'] as object[];
           config['listeners'] = [{ ...callers, ...LISTENER }, ...others];
+          // A listener with only WebSocket cannot call the desk.
+          config['routes'] = (config['routes'] as { to: string }[]).filter(({ to }) => to !== 'desk');
           useRelays(config, relays);
         },
       });

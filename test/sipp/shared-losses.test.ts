@@ -306,7 +306,7 @@ nightlyTest(
         const filler = `/proc/${pid}/root${folders[index]}/filler`;
         expect(() => writeFileSync(filler, Buffer.alloc(9_000_000))).toThrow('ENOSPC');
       }
-      expect(await podsWithout('DiskFailing', 'no space left')).toEqual([]);
+      expect(await podsWithout('DiskFailing', 'no room to save calls')).toEqual([]);
       await callsGoOn();
     },
     TIMEOUT_MS,

@@ -86,7 +86,7 @@ export class TakeoverProgress implements RehomeObserver {
   /** Notes that all calls that came with the shard have been added. */
   begun(): void {
     this.#hasBegun = true;
-    this.#runtime.log.info('took over shard', { ...this.#cause, dialogs: this.#dialogs });
+    this.#runtime.log.info('took over shard', { ...logFieldsOf(this.#cause), dialogs: this.#dialogs });
     this.#finishIfDone();
   }
 
@@ -151,7 +151,7 @@ export class TakeoverProgress implements RehomeObserver {
     if (this.#dialogs > 0) {
       this.#runtime.metrics.failoverSeconds.observe({ stage: 'last_answer' }, this.#durationMs / 1000);
       this.#runtime.log.info('re-homed shard', {
-        ...this.#cause,
+        ...logFieldsOf(this.#cause),
         dialogs: this.#dialogs,
         rehomed: this.#rehomed,
         lost: this.#lost,
@@ -190,4 +190,9 @@ function fieldsOf({ record }: Call, leg: LegIndex): Record<string, unknown> {
   const { id, shard, epoch, legs } = record;
   const side = leg === 0 ? 'caller' : 'callee';
   return { dialog: publicPartOf(id), callId: legs[0].callId, shard, epoch, leg: side };
+}
+
+/** The log names the kind of claim `reason`. */
+function logFieldsOf({ claim, ...others }: TakeoverCause): Record<string, unknown> {
+  return { ...others, reason: claim };
 }
