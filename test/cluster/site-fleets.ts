@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { SIP_PORT } from '../../src/common/transport.ts';
 import { EVENTS, SIP_CLUSTERS } from '../../src/kube/kinds.ts';
-import { CONTROL_PORT, HTTP_PORT, MESH_PORT } from '../../src/schema/resources/pod-ports.ts';
+import { HOST_NETWORK_PORTS, MESH_PORT } from '../../src/schema/resources/pod-ports.ts';
 import type { SipClusterStatus } from '../../src/schema/resources/sip-cluster.ts';
 import { DemoCalls } from '../../workbench/demo/demo-calls.ts';
 import { at } from '../../workbench/free-network.ts';
@@ -69,7 +69,7 @@ export class SiteFleets {
       await openGateway(
         place,
         localNodes(NODES, [], network).flatMap(({ address }) =>
-          [HTTP_PORT, CONTROL_PORT].map((port) => ({ address, port })),
+          [HOST_NETWORK_PORTS.http, HOST_NETWORK_PORTS.control].map((port) => ({ address, port })),
         ),
       );
       const fleet = await ClusterFleet.beside(phones, {
