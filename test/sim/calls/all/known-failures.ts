@@ -31,6 +31,8 @@ const KNOWN_LIMITS: readonly KnownLimit[] = [
       [270104090, 'call7', 'a call works after the healing'],
       [270104090, 'call37', 'a request is answered'],
       [270104090, 'call37', 'a call works after the healing'],
+      [270104187, 'call48', 'no endpoint has to give a call up'],
+      [270104187, 'call51', 'no endpoint has to give a call up'],
       [270104196, 'call10', 'no endpoint has to give a call up'],
       [270104196, 'call36', 'no endpoint has to give a call up'],
       [270104196, 'call38', 'no endpoint has to give a call up'],

@@ -39,6 +39,10 @@ export class Peers {
     return this.all.flatMap(({ running }) => running);
   }
 
+  get neighbours(): Phones[] {
+    return this.all.flatMap(({ neighbour }) => neighbour?.phones ?? []);
+  }
+
   /** The calls in which a peer has not followed a move, or has vanished. Nobody waits for them to come to rest. */
   get strandedCalls(): string[] {
     const isStranded = (call: string, peer?: Peer): boolean => peer?.hasVanished || peer?.stayedMs.has(call);

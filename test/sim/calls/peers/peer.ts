@@ -26,6 +26,8 @@ const RECONNECT_MS = 2_000;
 export class Peer {
   readonly plan: PeerPlan;
   readonly agents: readonly Agent[];
+  /** The other device behind the NAT of a device. */
+  readonly neighbour: Agent | undefined;
   /** When it first failed to follow each call to another pod. */
   readonly stayedMs = new Map<string, number>();
   /** The calls that it has refused for want of a channel. */
@@ -60,7 +62,7 @@ export class Peer {
       this.#connect(address, { ...habitsAt(address), ...userAgent }, access),
     );
     if (neighbour) {
-      this.#connect(publicAddressOf(plan), { account: neighbour }, {});
+      this.neighbour = this.#connect(publicAddressOf(plan), { account: neighbour }, {});
       run.sip.sitePods.push(publicAddressOf(plan));
     }
     if (shapeOf(plan) === 'farm') run.sip.middleboxes.farms.set(publicAddressOf(plan), endpointsOf(plan));
