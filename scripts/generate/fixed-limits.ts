@@ -181,7 +181,7 @@ export const FIXED_LIMITS: Readonly<Record<string, readonly FixedLimit[]>> = {
       beyond: 'The config is refused.',
     },
     {
-      what: 'calls for which a pod chooses servers under one [lock](../configure/servers.md#how-exact-the-counts-are)',
+      what: 'calls for which a pod chooses servers under one [lock](server-rules.md#how-exact-the-counts-are)',
       constant: ['proxy/b2bua/server-load/balance-turns.ts', 'MAX_CALLS'],
       beyond: 'The others wait until it has the lock again.',
     },
