@@ -313,6 +313,12 @@ export const PLANTED_FAULTS: Readonly<Record<string, PlantedFault>> = {
       ],
     ],
     faults: 'crash',
+    needs: ['sharesForwardedPort'],
+    shows: 'no request reaches another account',
+  },
+  'a registered device is tried at a port of its NAT that it has not named': {
+    edits: [['proxy/routing/next-hop/next-hop.ts', 'answered(true);', 'answered(false);']],
+    faults: 'crash',
     needs: ['natNeighbour'],
     shows: 'no request reaches another account',
   },
