@@ -1,4 +1,5 @@
 import { withoutFilledInTrust } from '../migrations/former-defaults.ts';
+import { withEmptiedSections } from '../schema/resources/emptied-sections.ts';
 import { ANNOTATIONS } from '../schema/resources/annotations.ts';
 import type { KubeObject, ObjectMeta } from '../schema/resources/object-type.ts';
 import type { KubeLease, Node, Pod, Service } from '../kube/objects.ts';
@@ -10,7 +11,7 @@ import type { KubeLease, Node, Pod, Service } from '../kube/objects.ts';
 export function trimOwn<T extends KubeObject>(object: T): T {
   const metadata: ObjectMeta & { managedFields?: unknown } = { ...object.metadata };
   delete metadata.managedFields;
-  return { ...withoutFilledInTrust(object), metadata };
+  return { ...withEmptiedSections(withoutFilledInTrust(object)), metadata };
 }
 
 /** Keeps the name and the owners of an object. */
