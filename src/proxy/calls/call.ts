@@ -107,6 +107,8 @@ export class Call implements MediaCall {
   rehomed: RequestWatcher | undefined;
   /** Written by `OwedAnswers`. */
   repeats: Repeats | undefined;
+  /** How long the answer waited in this pod for a standby or a claim, before it was sent to the caller. */
+  answerWaitMs = 0;
   /** How long after the answer the caller's first ACK reached this pod; Infinity if the call ends without that ACK. */
   ackDelayMs = 0;
   /** Whether the caller has sent a request that only a dialog which it wants gets, such as a hold or a digit. */

@@ -165,6 +165,32 @@ it.each([
 );
 
 it.each([
+  ['the second one, and its bill says that it is a guess', 'B', [false, true]],
+  ['the only one, and its bill is exact', 'A', [false]],
+])('Trace 102: an answer that has waited for a claim is %s', async (_what, nextPod, guesses) => {
+  const run = new CallWorld(1, 3, { failover: { suspectAfter: '10s' } });
+  const { network } = run.world;
+  const links = ['AB', 'AC', 'BA', 'CA'].map((pods) => [...pods]);
+  await run.run(15_000);
+  run.sip.servicePod = 'A';
+  run.sip.connect(PHONES, { receive: () => undefined });
+  const call = run.call('A', { to: SERVICE, ringMs: 200 });
+  await run.run(100);
+  for (const link of links) network.hang(...link);
+  run.sip.servicePod = nextPod;
+  run.sip.connect(PHONES, run.people.phones);
+  await run.run(1_500);
+  // A wins its claim when C renews its lease, without an answer of B.
+  for (const link of links) if (link.includes('C')) network.heal(...link);
+  await run.run(3_000);
+  for (const link of links) network.heal(...link);
+  await run.run(5_000);
+  call.caller.hangUp();
+  await run.finish();
+  expect(run.cdrs.map(({ endGuessed }) => endGuessed).sort()).toEqual(guesses);
+});
+
+it.each([
   ['is a guess if a pod has just restarted, which may have challenged the INVITE', 1_000],
   ['is a guess at other times, too, since no ACK has confirmed it', 20_000],
 ])('Trace 105: the bill of an answer that its caller ignores %s', async (_what, sinceMs) => {

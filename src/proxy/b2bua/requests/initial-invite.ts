@@ -345,6 +345,7 @@ export class InitialInvite implements SearchUser, Setup {
     writer.answered(call, (isSafe) => {
       this.#exclusive.beforeAnswering(isSafe);
       call.outbox.add(() => {
+        call.answerWaitMs = Math.round(this.#runtime.wallMs() - call.record.answeredMs);
         deliver();
         owedAnswers.sent(call, 0, this.#server.flow);
       });

@@ -47,7 +47,7 @@ export function acknowledgedUntilMs({ hangUp, legs: [caller] }: DialogRecord, en
  * a load balancer turned away from it. The caller then ends the later dialog as soon as it has it (RFC 3261 §13.2.2.4), or ignores it.
  */
 export function mayBeSecondAnswer(
-  { ackDelayMs, isResumed, record }: Call,
+  { ackDelayMs, answerWaitMs, isResumed, record }: Call,
   endMs: number,
   gaps: Pick<ServiceGaps, 'hasOtherPod' | 'wasPodSilent'>,
 ): boolean {
@@ -57,8 +57,9 @@ export function mayBeSecondAnswer(
   const isLate = delayMs > LATE_ACK_MS;
   const isUnwanted = hangUp?.by === 0 ? talkMs - delayMs <= AT_ONCE_MS : isLate && ackDelayMs === Infinity;
   if (!isUnwanted) return false;
-  const mayBeRepeat = legs[0].transport === 'UDP' && (isResumed || answeredMs - createdMs >= REPEATED_MS);
-  if (mayBeRepeat && talkMs <= WITH_ACK_MS && (isResumed || gaps.hasOtherPod())) return true;
+  const sentMs = answeredMs + answerWaitMs;
+  const mayBeRepeat = legs[0].transport === 'UDP' && (isResumed || sentMs - createdMs >= REPEATED_MS);
+  if (mayBeRepeat && endMs - sentMs <= WITH_ACK_MS && (isResumed || gaps.hasOtherPod())) return true;
   // A caller that holds back its ACK may also have had the refusal of an isolated pod.
   return isLate ? gaps.wasPodSilent(createdMs - HELD_MS) : gaps.wasPodSilent(endMs, createdMs);
 }

@@ -11,7 +11,7 @@ test.each([
   (isResumed, transport, talkMs, expected) => {
     const record = { createdMs: 0, answeredMs: 10, hangUp: { by: 0 }, legs: [{ transport }] };
     expect(
-      mayBeSecondAnswer({ ackDelayMs: 1, isResumed, record }, 10 + talkMs, {
+      mayBeSecondAnswer({ ackDelayMs: 1, answerWaitMs: 0, isResumed, record }, 10 + talkMs, {
         hasOtherPod: () => true,
         wasPodSilent: () => false,
       }),
