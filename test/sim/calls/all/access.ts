@@ -5,7 +5,7 @@ import { PHONES, SERVICE } from '../sip-network.ts';
 import type { Stage } from './stage.ts';
 
 /** What the pods see of a balancer with source NAT, in the network of the phones and in that of the servers. */
-const BALANCER_SOURCE = { outer: '203.0.8.1', inner: '10.0.8.1' };
+export const BALANCER_SOURCE = { outer: '203.0.8.1', inner: '10.0.8.1' };
 /** So often the phones use their flow, and so soon at the latest they replace a connection, in ms. */
 const KEEP_ALIVE_MS = 10_000;
 const RECONNECT_MS = 2_000;

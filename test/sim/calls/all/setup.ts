@@ -4,6 +4,7 @@ import { ATTEMPT } from '../rules/history.ts';
 import { PCMA, PCMU, strictSessions } from '../servers/strict-session.ts';
 import { byName } from '../sim-dns.ts';
 import { INNER_SERVICE, PHONES } from '../sip-network.ts';
+import { BALANCER_SOURCE } from './access.ts';
 import type { Scenario } from './scenario.ts';
 import { LOGIN } from '../endpoints/login.ts';
 
@@ -93,6 +94,14 @@ function ifFirstOnly({ traits }: Scenario, settings: object): object {
   return traits.has('firstOnly') ? settings : {};
 }
 
+/** Only the source of an agent's own call shows that it is from this target. */
+function settingsOfAgents({ traits }: Scenario): object {
+  return {
+    endpoints: { offers: 'FirstOnly' },
+    ...(traits.has('sourceNat') && { sources: [BALANCER_SOURCE.inner] }),
+  };
+}
+
 function targetsOfServers({ traits }: Scenario): object[] {
   const desk = { name: 'desk', addresses: [DESK] };
   const carrier = {
@@ -133,7 +142,7 @@ function targetsOf(scenario: Scenario, drained: string): object[] {
     }),
     ...(traits.has('replacement') && { whenServerLost: 'Replace', whenServerDrains: 'Replace' }),
     ...(traits.has('transfers') && { transfers: 'Handle' }),
-    ...ifFirstOnly(scenario, { endpoints: { offers: 'FirstOnly' } }),
+    ...ifFirstOnly(scenario, settingsOfAgents(scenario)),
   };
   const relays = {
     name: 'relays',
