@@ -52,7 +52,7 @@ with its line. Comments and descriptions may have any bytes. A config file may h
 | empty | Refused, as when all entries of a list are commented out. Remove the setting, or write \`probe: {}\` for the defaults of a section. |
 
 A SipCluster has the same spellings of durations, SIP addresses and words such as \`UDP\`. The operator, not the API server, checks the
-range of a duration with a unit, and reports an empty setting.
+range of a duration with a unit, and reports an empty setting. After a server-side apply, as by Helm 4 or Flux, an empty section outside \`routes\` is read as \`{}\`, because the API server may store \`{}\` that way.
 For kubectl and Helm, write lists as lists, numbers and \`true\` without quotes, and text that looks like a number, such as \`'+49'\`, in quotes. \`rehome plan\` and
 \`rehome local\` accept the other forms, too.
 
