@@ -1,4 +1,4 @@
-import { messagesOf, type CallStory, type MessageStep } from './call-story.ts';
+import { messagesOf, outlinedIn, type CallStory, type MessageStep } from './call-story.ts';
 import { hostPortOf, type LadderColumns } from './ladder-columns.ts';
 import { labelOf } from './message-rows.ts';
 
@@ -23,10 +23,10 @@ export function ackProblem(
     ({ sip }) => sip?.method === 'INVITE' && sip.status >= 200 && sip.status < 300,
   );
   const ackOf = (answer: MessageStep): MessageStep | undefined =>
-    messages.find((ack) => acknowledges(ack, answer) && columns.sideOf(ack) === columns.sideOf(answer));
+    messages.find((ack) => isRequestOf(answer, 'ACK', ack) && columns.sideOf(ack) === columns.sideOf(answer));
   const unacknowledged = answers.find((answer) => {
     const isOverdue = answer.repeatsAtMs.length > 0 || (isComplete && story.nowMs - answer.atMs > OVERDUE_MS);
-    return answer.direction === 'sent' && isOverdue && !ackOf(answer);
+    return answer.direction === 'sent' && isOverdue && !ackOf(answer) && !isInherited(answer, story);
   });
   if (unacknowledged) return missingText(unacknowledged, columns);
   for (const answer of answers.filter(({ direction }) => direction === 'received')) {
@@ -41,9 +41,27 @@ function lateRepeats({ repeatsAtMs }: MessageStep, ack: MessageStep): number {
   return repeatsAtMs.filter((atMs) => atMs - ack.atMs >= BACKLOG_MS).length;
 }
 
-function acknowledges({ callId, direction, sip }: MessageStep, answer: MessageStep): boolean {
+/**
+ * Whether an answer comes from the record of a former owner whose messages are missing. That owner may have sent it
+ * first, and then gets its ACK, also when the next owner repeats it.
+ */
+function isInherited(answer: MessageStep, { steps }: CallStory): boolean {
+  const earlier = steps.slice(0, steps.indexOf(answer));
   return (
-    sip?.method === 'ACK' &&
+    outlinedIn(earlier).some(({ code, outline }) => code === 'takeover' && outline.isAnswered) &&
+    !messagesOf(earlier).some((message) => isRequestOf(answer, 'INVITE', message))
+  );
+}
+
+/** Whether a message is the INVITE or the ACK that belongs to an answer. */
+function isRequestOf(
+  answer: MessageStep,
+  method: 'ACK' | 'INVITE',
+  { callId, direction, sip }: MessageStep,
+): boolean {
+  return (
+    sip?.isRequest === true &&
+    sip.method === method &&
     direction !== answer.direction &&
     callId === answer.callId &&
     sip.cseq === answer.sip?.cseq

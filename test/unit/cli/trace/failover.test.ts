@@ -1,5 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
 import { CallWorld } from '../../../sim/calls/call-world.ts';
+import { PHONES } from '../../../sim/calls/sip-network.ts';
 import { trace } from './traced-pods.ts';
 
 async function started(): Promise<CallWorld> {
@@ -75,5 +76,68 @@ describe('the ladder of a call on several pods', () => {
     const text = await traceAt(run, 'A', 'B', 'C');
     expect(text).toMatch(/routes\[0\][^]*takes the call over: it was moved[^]*The call is up on B/);
     expect(text).not.toContain('~~~');
+  });
+});
+
+describe('the last line after a crash', () => {
+  /** Kills pod A as the next ACK leaves an endpoint for it. */
+  function crashAtAck(run: CallWorld): void {
+    const { length } = run.sip.tap;
+    run.world.runUntil(
+      () => run.sip.tap.slice(length).some(({ isSent, message }) => isSent && message.method === 'ACK'),
+      1_000,
+    );
+    run.world.node('A').crash();
+  }
+
+  /** The phones no longer get a 200, and so send no ACK. */
+  function loseAnswers(run: CallWorld): void {
+    const { phones } = run.people;
+    run.sip.connect(PHONES, {
+      receive: (message, from) => {
+        if (!message.isSuccess) phones.receive(message, from);
+      },
+    });
+  }
+
+  test.each([
+    ['the first INVITE', undefined],
+    ['a re-INVITE of the caller', 'caller'],
+    ['a re-INVITE of the callee', 'callee'],
+  ])('does not miss the ACK of %s that went to the dead pod', async (_, sender) => {
+    const run = await started();
+    const call = run.call('A');
+    if (sender) {
+      await run.run(2_000);
+      call[sender].reinvite('sendonly');
+    }
+    crashAtAck(run);
+    await run.run(10_000);
+    expect(await traceAt(run, 'B', 'C')).toMatch(/ 200 \S+ \(\d+\) x\d[^]*\nThe call is up on [BC]\. /);
+    call.callee.hangUp();
+    await run.run(1_000);
+    expect(await traceAt(run, 'B', 'C')).toMatch(/\nThe callee hung up after 1\d s\. /);
+  });
+
+  test('misses the ACK of a re-INVITE that the next pod has answered', async () => {
+    const run = await started();
+    const call = run.call('A');
+    await run.run(2_000);
+    run.world.node('A').crash();
+    await run.run(3_000);
+    loseAnswers(run);
+    call.caller.reinvite('sendonly');
+    await run.run(3_000);
+    expect(await traceAt(run, 'B', 'C')).toContain('\nThe ACK of the caller is missing');
+  });
+
+  test('misses the ACK of a call that was still ringing at the crash', async () => {
+    const run = await started();
+    run.call('A', { ringMs: 5_000 });
+    await run.run(3_000);
+    run.world.node('A').crash();
+    loseAnswers(run);
+    await run.run(10_000);
+    expect(await traceAt(run, 'B', 'C')).toContain('\nThe ACK of the caller is missing');
   });
 });
