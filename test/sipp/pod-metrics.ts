@@ -1,9 +1,10 @@
 import { readFileSync } from 'node:fs';
 import type { StaticPod } from '../../workbench/static/static-pod.ts';
 
-/** Sum over all series of a metric of a pod. */
+/** Sum over all series of a metric of a pod. Throws if the pod has no such metric, which would otherwise read as 0. */
 export async function metricOf(pod: StaticPod, name: string, label = ''): Promise<number> {
   const text = await (await fetch(`${pod.url}/metrics`)).text();
+  if (!text.includes(`# TYPE ${name} `)) throw new Error(`${pod.name} has no metric ${name}`);
   return text
     .split('\n')
     .filter((line) => (line.startsWith(`${name}{`) || line.startsWith(`${name} `)) && line.includes(label))

@@ -4,8 +4,7 @@ import { until } from '../../workbench/until.ts';
 import { metricOf } from './pod-metrics.ts';
 
 const WITHIN_MS = 90_000;
-/** The name that pods of all releases have. */
-const UNACKNOWLEDGED_CHANGES = 'rehome_replication_lag';
+const UNACKNOWLEDGED_CHANGES = 'rehome_replication_unacknowledged_changes';
 
 /**
  * Waits until the standbys have acknowledged all changes that the calls have had so far. Pods that are dead or stopped by SIGSTOP are not asked.

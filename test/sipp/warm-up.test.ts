@@ -30,7 +30,7 @@ nightlyTest(
     for (const trace of ['simulated', ADDRESSES.caller, 'UNCAUGHT', 'WARM_UP_FAILED'])
       expect(log()).not.toContain(trace);
     // The warm-up has re-homed more than 10,000 legs. A busy machine may have caused a few real ones.
-    expect(await metricOf(survivor, 'rehome_rehomes_total')).toBeLessThan(CALLS);
+    expect(await metricOf(survivor, 'rehome_legs_rehomed_total')).toBeLessThan(CALLS);
 
     const calls = await fleet.hold(CALLS_AT_ONCE, owner);
     await owner.kill();
