@@ -72,6 +72,7 @@ export {
   answeringDirection,
   directionOf,
   widensDirection,
+  withDirectionsOf,
   withoutHold,
   withoutMirroredHold,
 } from './stream-direction.ts';

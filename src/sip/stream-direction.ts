@@ -54,7 +54,7 @@ function receives(direction: string): boolean {
  */
 export function withoutMirroredHold(sdp: string, holding: string, holdsToo: boolean): string {
   const [given, ofHolder] = [directionsOf(sdp), directionsOf(holding)];
-  const { session, streams } = parseStreams(sdp.replace(DIRECTION_LINES, ''));
+  const { streams } = parseStreams(sdp);
   const wanted = given.map((direction, index) => {
     const cause = ofHolder[index];
     if (cause === undefined || streams[index]?.port === 0) return direction;
@@ -62,7 +62,21 @@ export function withoutMirroredHold(sdp: string, holding: string, holdsToo: bool
     if (sends(direction) || !receives(cause)) return wouldReceive ? 'sendrecv' : 'sendonly';
     return wouldReceive ? 'recvonly' : 'inactive';
   });
-  if (wanted.join() === given.join()) return sdp;
+  return withDirections(sdp, wanted);
+}
+
+/** `sdp` with the direction that each of its streams has in `model`. */
+export function withDirectionsOf(sdp: string, model: string): string {
+  const ofModel = directionsOf(model);
+  return withDirections(
+    sdp,
+    directionsOf(sdp).map((direction, index) => ofModel[index] ?? direction),
+  );
+}
+
+function withDirections(sdp: string, wanted: readonly string[]): string {
+  if (wanted.join() === directionsOf(sdp).join()) return sdp;
+  const { session, streams } = parseStreams(sdp.replace(DIRECTION_LINES, ''));
   return (
     session + streams.map(({ text }, index) => `${text.trimEnd()}\r\na=${wanted[index] ?? ''}\r\n`).join('')
   );

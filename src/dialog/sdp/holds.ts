@@ -1,5 +1,5 @@
-import { directionOf, withoutHold } from '../../sip/index.ts';
-import type { DialogRecord, EditableRecord, LegIndex } from '../record/record.ts';
+import { directionOf, nextDescription, withDirectionsOf, withoutHold } from '../../sip/index.ts';
+import type { DialogRecord, EditableRecord, Leg, LegIndex } from '../record/record.ts';
 
 const HOLDS = ['callerHolds', 'calleeHolds'] as const;
 
@@ -14,6 +14,14 @@ export function isHeldBy(record: DialogRecord, leg: LegIndex): boolean {
  */
 export function asWantedBy(record: DialogRecord, leg: LegIndex, sdp: string): string {
   return record[HOLDS[leg]] || directionOf(sdp) === 'sendrecv' ? sdp : withoutHold(sdp);
+}
+
+/**
+ * What stands for an endpoint's description while no media relay can translate it: the last one, with the new directions.
+ * A hold or its end then takes effect at once, and the next relay gets an answer that fits its offer.
+ */
+export function untranslated({ sdpReceived }: Leg, sdp: string): string {
+  return nextDescription(withDirectionsOf(sdpReceived || sdp, sdp), sdpReceived);
 }
 
 /**

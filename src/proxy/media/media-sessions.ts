@@ -7,6 +7,7 @@ import { assumedOffer, isAssumed } from '../../dialog/first-only/assumed-offer.t
 import type { LegStart } from '../../dialog/record/call-start.ts';
 import { descriptionFor, fittedTo } from '../../dialog/sdp/continued-session.ts';
 import { descriptionRole, mayNegotiate } from '../../dialog/sdp/description-role.ts';
+import { untranslated } from '../../dialog/sdp/holds.ts';
 import {
   otherLeg,
   type DialogRecord,
@@ -243,9 +244,8 @@ export class MediaSessions {
         // Another relay has only translated the description, so its session is ended.
         if (relay) this.commands.end(record, relay);
       }
-      // Until another relay has the call, the media stays as it is.
-      const known = leg.sdpReceived || original;
-      use(withDescription(message, sdp === undefined ? known : nextDescription(sdp, leg.sdpReceived)));
+      const passed = sdp === undefined ? untranslated(leg, original) : nextDescription(sdp, leg.sdpReceived);
+      use(withDescription(message, passed));
     });
   }
 

@@ -1,7 +1,10 @@
 import { describe, expect, it } from '@jest/globals';
+import { directionOf } from '../../../src/sip/index.ts';
 import { PLAIN_HABITS } from './endpoints/phone-dialog.ts';
 import { always } from './odd-peers.ts';
 import { NEW, OLD, RelayWorld, THIRD } from './relay-world.ts';
+import { strictSessions } from './servers/strict-session.ts';
+import { PBX, PHONES } from './sip-network.ts';
 
 const MINUTE_MS = 60_000;
 const SPREAD = { A: 4, B: 4, C: 4 };
@@ -239,6 +242,33 @@ describe('Trace 163: a relay dies', () => {
     world.kill(OLD);
     await world.pass(2_500);
     expect(world.callsAt(NEW)).toBe(12);
+  });
+});
+
+describe.each(['caller', 'callee'])('Trace 189: the %s acts while a call has no relay', (side) => {
+  it.each([
+    ['holds', 'sendrecv', 'sendonly', 'recvonly'],
+    ['resumes', 'sendonly', 'sendrecv', 'sendrecv'],
+  ])('it %s, at once and also at the next relay', async (_, before, wanted, mirror) => {
+    const habits = { ...PLAIN_HABITS, sessionOf: strictSessions(PBX) };
+    const world = await RelayWorld.with({ A: 1 }, { layout: { habits } });
+    const [call] = world.calls;
+    const lastOf = (address) =>
+      world.run.calls.sip.wire.findLast(
+        ({ endpoint, isSent, message }) => isSent && endpoint === address && message.body !== '',
+      ).message.body;
+    const ends = side === 'caller' ? [PHONES, PBX] : [PBX, PHONES];
+    call[side].reinvite(before);
+    await world.pass(1_000);
+    world.kill(OLD);
+    await world.pass(3_000);
+    call[side].reinvite(wanted);
+    await world.pass(1_000);
+    const atOnce = ends.map(lastOf).map(directionOf);
+    world.list(NEW);
+    await world.pass(10_000);
+    expect([world.callsAt(NEW), ...ends.map(lastOf).map(directionOf)]).toEqual([1, wanted, mirror]);
+    expect(atOnce).toEqual([wanted, mirror]);
   });
 });
 

@@ -9,6 +9,7 @@ import {
   presentSession,
 } from '../../../dialog/first-only/later-offers.ts';
 import { otherLeg, type LegIndex } from '../../../dialog/record/record.ts';
+import { untranslated } from '../../../dialog/sdp/holds.ts';
 import { buildResponse, directionOf, sdpOf } from '../../../sip/index.ts';
 import type { Runtime } from '../../base/runtime.ts';
 import type { Sites } from '../../base/sites.ts';
@@ -82,7 +83,7 @@ export class AgentOffers {
       { from: otherLeg(from), role: 'offer', sdp: legs[otherLeg(from)].sdpOriginal },
       { from, role: 'answer', sdp: original },
     ];
-    media.exchange(call, exchange, ([offered, relayed = legs[from].sdpReceived]) => {
+    media.exchange(call, exchange, ([offered, relayed = untranslated(legs[from], original)]) => {
       if (movesPorts(offered, legs[from].sdpSent)) media.noteLost(call);
       writer.edit(call, (record) => {
         noteAnswer(record, { from, original, relayed });
@@ -110,7 +111,7 @@ export class AgentOffers {
       { from: otherLeg(from), role: 'answer', sdp: legs[otherLeg(from)].sdpOriginal, offer: original },
     ];
     media.exchange(call, exchange, ([relayed, answer]) => {
-      const offer = { from, original, relayed: relayed ?? legs[from].sdpReceived };
+      const offer = { from, original, relayed: relayed ?? untranslated(legs[from], original) };
       if (movesPorts(relayed, legs[otherLeg(from)].sdpSent)) media.noteLost(call);
       if (answer !== undefined && !connectsCodecs(call.record, offer, answer)) {
         this.#refuse(received, 488, 'the media relay cannot connect its codecs with that of the server');

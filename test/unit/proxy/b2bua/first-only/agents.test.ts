@@ -20,6 +20,7 @@ import { proxyConfig } from '../../fakes.ts';
 import { CALLER, type TestPod } from '../../test-pod.ts';
 import { CALLEE, TwoPhones } from '../../two-phones.ts';
 import { FakeRelay } from '../../media/fake-relay.ts';
+import { reply } from '../../media/media-pod.ts';
 
 const FIRST_ONLY = { endpoints: { offers: 'FirstOnly' } };
 const HOLD = { sdp: sdpAt(CALLER.address, 'a=sendonly') };
@@ -220,6 +221,20 @@ describe('an agent with offers: FirstOnly', () => {
     expect(pod.callsAt(TWO).map(({ body }) => directionOf(body))).toEqual(['sendrecv']);
     expect(directionOf(pod.ask('INVITE', { sdp: sdpAt(CALLER.address) }).body)).toBe('sendrecv');
     expect([pod.sentTo(TWO, 'INVITE').length, pod.sentTo(TWO, 'ACK').length]).toEqual([1, 1]);
+  });
+
+  test('has a caller that holds while the relay fails, and that is offered no mirror of its hold later', () => {
+    const pod = new AgentCall();
+    const serve = pod.relay.serve.bind(pod.relay);
+    pod.relay.serve = (requests) => {
+      for (const { settled } of requests.splice(0)) settled(reply('error'));
+    };
+    expect(directionOf(pod.ask('INVITE', HOLD).body)).toBe('recvonly');
+    pod.relay.serve = serve;
+    pod.behaviours.set(CALLER.address, () => ({ status: 200, ...HOLD }));
+    pod.pod.mediaMoves.check(false);
+    pod.run(5_000);
+    expect(pod.sentTo(CALLER.address, 'INVITE').map(({ body }) => directionOf(body))).toEqual(['sendrecv']);
   });
 
   test('gets only one re-INVITE after the loss of its relay, even if it refuses', () => {
