@@ -245,11 +245,11 @@ describe('Trace 163: a relay dies', () => {
   });
 });
 
-describe.each(['caller', 'callee'])('Trace 189: the %s acts while a call has no relay', (side) => {
+describe.each(['caller', 'callee'])('Trace 163: all relays are dead, and the %s', (side) => {
   it.each([
     ['holds', 'sendrecv', 'sendonly', 'recvonly'],
     ['resumes', 'sendonly', 'sendrecv', 'sendrecv'],
-  ])('it %s, at once and also at the next relay', async (_, before, wanted, mirror) => {
+  ])('%s, which takes effect at once, and lasts at the next relay', async (_, before, wanted, mirror) => {
     const habits = { ...PLAIN_HABITS, sessionOf: strictSessions(PBX) };
     const world = await RelayWorld.with({ A: 1 }, { layout: { habits } });
     const [call] = world.calls;
