@@ -360,13 +360,13 @@ test.each(WRONG)('$chart rejects $values', async ({ chart, values, message }) =>
 });
 
 test.each([
-  [{}, {}],
+  [{}, undefined],
   [{ limits: { cpu: '2' } }, { cpu: '250m' }],
   [
     { limits: { memory: '1Gi' }, requests: { cpu: '1' } },
     { cpu: '1', memory: '256Mi' },
   ],
-  [{ requests: { cpu: null } }, {}],
+  [{ requests: { cpu: null } }, undefined],
   [{ limits: { cpu: '2' }, requests: null }, undefined],
 ])(
   'with the resources %j, the chart requests %j, and leaves the rest to the operator',
@@ -375,6 +375,6 @@ test.each([
     writeFileSync(file, JSON.stringify({ spec: { podTemplate: { resources: given } } }));
     const rendered = await outputOf(runTool(HELM, ['template', 'calls', 'helm/rehome-cluster', '-f', file]));
     const { spec } = objectsIn(rendered).find(({ kind }) => kind === 'SipCluster');
-    expect([spec.podTemplate.resources.requests, parseSipClusterSpec(spec).ok]).toEqual([requests, true]);
+    expect([spec.podTemplate?.resources?.requests, parseSipClusterSpec(spec).ok]).toEqual([requests, true]);
   },
 );

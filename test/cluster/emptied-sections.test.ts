@@ -38,12 +38,16 @@ async function write(name, settings, command = ['apply', '--server-side']) {
 
 const trunk = (settings) => ({ targets: [{ name: 'trunk', addresses: ['sips:192.0.2.1'], ...settings }] });
 
-test('the operator accepts a cluster of the last release after the Helm upgrade of the manual', async () => {
+test('after the Helm upgrade of the manual, the operator accepts a cluster of the last release, and it does not drift', async () => {
   const helm = (...args) => outputOf(runTool(HELM, args, { env: api.env }));
   execFileSync(join(ROOT, '.ci/last-release'), [lastRelease]);
   await helm('install', 'calls', join(lastRelease, CHART), '-f', 'examples/helm-values.yaml');
   await helm('upgrade', 'calls', CHART, '--reset-then-reuse-values');
   expect(await parsed('calls')).toMatchObject({ ok: true });
+  const manifest = await helm('get', 'manifest', 'calls');
+  const diff = await api.kubectl(['diff', '--server-side', '--field-manager=helm', '-f', '-'], manifest);
+  expect(diff.stdout).not.toMatch(/^\+ +generation:/m);
+  expect(diff.stderr).toBe('');
 });
 
 test('sections that a server-side apply changes to {} mean the same as in a new cluster', async () => {

@@ -87,6 +87,16 @@ app.kubernetes.io/component: voter
 {{- $_ := unset $resources.requests $name }}
 {{- end }}
 {{- end }}
+{{- /* A server-side apply that empties a section stores null, which GitOps tools report as drift. */}}
+{{- if not $resources.requests }}
+{{- $_ := unset $resources "requests" }}
+{{- end }}
+{{- if not $resources }}
+{{- $_ := unset $spec.podTemplate "resources" }}
+{{- end }}
+{{- if not $spec.podTemplate }}
+{{- $_ := unset $spec "podTemplate" }}
+{{- end }}
 {{- end }}
 {{- if (.Values.autoscaling).enabled }}
 {{- $spec = omit $spec "replicas" }}
