@@ -109,9 +109,9 @@ async function openCarrier(target) {
 
 /**
  * Applies a shipped SipCluster with the suite's image and the addresses of this machine and the nodes, which have no
- * external ones. Resolves to it when its calls are safe.
+ * external ones. Resolves to it when it has these conditions; by default, when its calls are safe.
  */
-async function start(file, change = (text) => text) {
+async function start(file, change = (text) => text, conditions = ['Protected']) {
   const cluster = parse(
     change(readFile(file))
       .replaceAll('NodeExternalIP', 'HostIP')
@@ -125,7 +125,7 @@ async function start(file, change = (text) => text) {
   carriers = await Promise.all(outside.map(openCarrier));
   await apply(cluster);
   const name = `sipcluster/${cluster.metadata.name}`;
-  for (const condition of ['Ready', 'Protected', 'Quorum', 'Applied'])
+  for (const condition of ['Ready', ...conditions, 'Quorum', 'Applied'])
     await kubectlWait(WITHIN_MS / 1000, name, '-n', NAMESPACE, `--for=condition=${condition}`).catch(
       async () => {
         throw new Error(await kubectl('describe', name, '-n', NAMESPACE));
@@ -241,11 +241,21 @@ describe('with hostNetwork and all peers outside the cluster,', () => {
   test(
     'examples/same-address.yaml carries a call through each of its pods, and the operator votes',
     async () => {
-      await start('examples/same-address.yaml');
+      await start('examples/same-address.yaml', undefined, ['UpToDate']);
+      await kubectlWait(
+        WITHIN_MS / 1000,
+        'dialogshards',
+        '--all',
+        '-n',
+        NAMESPACE,
+        '--for=condition=Protected',
+      );
       for (const port of [5060, 5160])
         expect(await carriers[0].place({ address: addresses[0], port }, NUMBER).established).toBe(200);
       const [{ status }] = await listObjects('sipclusters', NAMESPACE);
       expect(status.conditions.find(({ type }) => type === 'Quorum').message).toMatch(/^3 of 3 voters/);
+      // Both pods share a node, so they protect their calls only from the loss of a pod.
+      expect(status.conditions.find(({ type }) => type === 'Protected').reason).toBe('NodeHasMajority');
     },
     TIMEOUT_MS,
   );
