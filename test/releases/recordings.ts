@@ -5,7 +5,7 @@ import { fileURLToPath } from 'node:url';
 const FOLDER = fileURLToPath(new URL('.', import.meta.url));
 
 /** The release whose surface stays, and whose pods share a mesh with today's. */
-export const LAST_RELEASE = 'dbd4838e';
+export const LAST_RELEASE = 'c6506ebb';
 
 /** The names of the recorded releases, each of which has a folder here. */
 export const RELEASES: string[] = readdirSync(FOLDER, { withFileTypes: true })

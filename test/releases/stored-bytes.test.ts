@@ -23,12 +23,6 @@ const RENAMED = {
 
 const WITH_FORMER_NAMES = ['35dc2ae6', 'e3e6ba27', 'af154165'];
 
-/** What pods of 0.8 send only for older pods, and never read from each other. The ids stay reserved. */
-const DROPPED = {
-  leaves: /^(?:notes\.0\.isUnanswered$|facts\.(?:targets|refusals)\.)/,
-  ids: /^(?:40: 1\.8 |172: 1\.[34]\.)/,
-};
-
 function byPresentNames(release: string, leaves: object): [string, unknown][] {
   if (!WITH_FORMER_NAMES.includes(release)) return Object.entries(leaves);
   const renamed = (name) => (Object.hasOwn(RENAMED, name) ? RENAMED[name] : name);
@@ -43,7 +37,7 @@ function changedFields(before: Uint8Array, now: Uint8Array, hasKind = false): st
   if (before[0] !== WIRE_VERSION || now[0] !== before[0]) return [];
   const present = wireLines(Buffer.from(now), hasKind);
   return wireLines(Buffer.from(before), hasKind).filter(
-    (line) => !present.includes(line) && !DROPPED.ids.test(line),
+    (line) => !present.includes(line),
   );
 }
 
@@ -62,7 +56,7 @@ describe.each(releasesWith('messages.json'))('release %s', (release) => {
         for (const { base64, leaves } of samples)
           expect(Object.entries(leavesOf(format?.decode(bytesOf(base64))))).toEqual(
             expect.arrayContaining(
-              byPresentNames(release, leaves).filter(([path]) => !DROPPED.leaves.test(path)),
+              byPresentNames(release, leaves),
             ),
           );
       });
