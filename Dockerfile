@@ -36,7 +36,7 @@ RUN --mount=from=base,target=/base cd /base \
  && ln -s /app/bin/rehome /system/usr/local/bin/rehome
 
 FROM scratch
-ARG VERSION=0.9.0
+ARG VERSION=0.10.0
 ARG REVISION=
 LABEL org.opencontainers.image.title="rehome" \
       org.opencontainers.image.description="Keeps live SIP calls alive when the server carrying them dies, is drained or is upgraded" \

@@ -59,12 +59,12 @@ spec:
                     - rule: self >= oldSelf
                       message: "shards can only grow: the calls of a removed shard would have no owner"
                 image:
-                  description: "Container image of the pods. A change replaces the pods. It is part of the manifest of a pod. Default: rehome:0.9.0."
+                  description: "Container image of the pods. A change replaces the pods. It is part of the manifest of a pod. Default: rehome:0.10.0."
                   x-kubernetes-validations:
                     - rule: self.matches(r"^([A-Za-z0-9.-]+(:[0-9]+)?/)?[a-z0-9]+([._/-]+[a-z0-9]+)*(:[A-Za-z0-9_][A-Za-z0-9_.-]*)?(@[a-z0-9]+:[0-9a-f]+)?$")
-                      message: must be the name of an image, such as registry.example/rehome:0.9.0
+                      message: must be the name of an image, such as registry.example/rehome:0.10.0
                   maxLength: 512
-                  default: rehome:0.9.0
+                  default: rehome:0.10.0
                   nullable: true
                   type: string
                 podTemplate:

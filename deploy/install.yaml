@@ -9,7 +9,7 @@ metadata:
     app.kubernetes.io/instance: rehome-operator
     app.kubernetes.io/component: operator
     app.kubernetes.io/part-of: rehome
-    app.kubernetes.io/version: 0.9.0
+    app.kubernetes.io/version: 0.10.0
 ---
 apiVersion: apiextensions.k8s.io/v1
 kind: CustomResourceDefinition
@@ -20,7 +20,7 @@ metadata:
     app.kubernetes.io/instance: rehome-operator
     app.kubernetes.io/component: operator
     app.kubernetes.io/part-of: rehome
-    app.kubernetes.io/version: 0.9.0
+    app.kubernetes.io/version: 0.10.0
 spec:
   group: sip.rehome.dev
   scope: Namespaced
@@ -78,12 +78,12 @@ spec:
                     - rule: self >= oldSelf
                       message: "shards can only grow: the calls of a removed shard would have no owner"
                 image:
-                  description: "Container image of the pods. A change replaces the pods. It is part of the manifest of a pod. Default: rehome:0.9.0."
+                  description: "Container image of the pods. A change replaces the pods. It is part of the manifest of a pod. Default: rehome:0.10.0."
                   x-kubernetes-validations:
                     - rule: self.matches(r"^([A-Za-z0-9.-]+(:[0-9]+)?/)?[a-z0-9]+([._/-]+[a-z0-9]+)*(:[A-Za-z0-9_][A-Za-z0-9_.-]*)?(@[a-z0-9]+:[0-9a-f]+)?$")
-                      message: must be the name of an image, such as registry.example/rehome:0.9.0
+                      message: must be the name of an image, such as registry.example/rehome:0.10.0
                   maxLength: 512
-                  default: rehome:0.9.0
+                  default: rehome:0.10.0
                   nullable: true
                   type: string
                 podTemplate:
@@ -4927,7 +4927,7 @@ metadata:
     app.kubernetes.io/instance: rehome-operator
     app.kubernetes.io/component: operator
     app.kubernetes.io/part-of: rehome
-    app.kubernetes.io/version: 0.9.0
+    app.kubernetes.io/version: 0.10.0
 spec:
   group: sip.rehome.dev
   scope: Namespaced
@@ -5270,7 +5270,7 @@ metadata:
     app.kubernetes.io/instance: "rehome-operator"
     app.kubernetes.io/component: operator
     app.kubernetes.io/part-of: rehome
-    app.kubernetes.io/version: 0.9.0
+    app.kubernetes.io/version: 0.10.0
 spec:
   podSelector:
     matchLabels:
@@ -5300,7 +5300,7 @@ metadata:
     app.kubernetes.io/instance: "rehome-operator"
     app.kubernetes.io/component: operator
     app.kubernetes.io/part-of: rehome
-    app.kubernetes.io/version: 0.9.0
+    app.kubernetes.io/version: 0.10.0
 spec:
   maxUnavailable: 1
   unhealthyPodEvictionPolicy: AlwaysAllow
@@ -5320,7 +5320,7 @@ metadata:
     app.kubernetes.io/instance: "rehome-operator"
     app.kubernetes.io/component: operator
     app.kubernetes.io/part-of: rehome
-    app.kubernetes.io/version: 0.9.0
+    app.kubernetes.io/version: 0.10.0
 # Only the Deployment mounts the token.
 automountServiceAccountToken: false
 ---
@@ -5333,7 +5333,7 @@ metadata:
     app.kubernetes.io/instance: "rehome-operator"
     app.kubernetes.io/component: operator
     app.kubernetes.io/part-of: rehome
-    app.kubernetes.io/version: 0.9.0
+    app.kubernetes.io/version: 0.10.0
 rules:
   - apiGroups: [sip.rehome.dev]
     resources: [sipclusters]
@@ -5406,7 +5406,7 @@ metadata:
     app.kubernetes.io/instance: "rehome-operator"
     app.kubernetes.io/component: operator
     app.kubernetes.io/part-of: rehome
-    app.kubernetes.io/version: 0.9.0
+    app.kubernetes.io/version: 0.10.0
 rules:
   - apiGroups: [""]
     resources: [pods]
@@ -5429,7 +5429,7 @@ metadata:
     app.kubernetes.io/instance: "rehome-operator"
     app.kubernetes.io/component: operator
     app.kubernetes.io/part-of: rehome
-    app.kubernetes.io/version: 0.9.0
+    app.kubernetes.io/version: 0.10.0
 rules:
   - apiGroups: [""]
     resources: [nodes]
@@ -5445,7 +5445,7 @@ metadata:
     app.kubernetes.io/instance: "rehome-operator"
     app.kubernetes.io/component: operator
     app.kubernetes.io/part-of: rehome
-    app.kubernetes.io/version: 0.9.0
+    app.kubernetes.io/version: 0.10.0
     rbac.authorization.k8s.io/aggregate-to-view: "true"
     rbac.authorization.k8s.io/aggregate-to-edit: "true"
     rbac.authorization.k8s.io/aggregate-to-admin: "true"
@@ -5463,7 +5463,7 @@ metadata:
     app.kubernetes.io/instance: "rehome-operator"
     app.kubernetes.io/component: operator
     app.kubernetes.io/part-of: rehome
-    app.kubernetes.io/version: 0.9.0
+    app.kubernetes.io/version: 0.10.0
     rbac.authorization.k8s.io/aggregate-to-edit: "true"
     rbac.authorization.k8s.io/aggregate-to-admin: "true"
 rules:
@@ -5484,7 +5484,7 @@ metadata:
     app.kubernetes.io/instance: "rehome-operator"
     app.kubernetes.io/component: operator
     app.kubernetes.io/part-of: rehome
-    app.kubernetes.io/version: 0.9.0
+    app.kubernetes.io/version: 0.10.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: ClusterRole
@@ -5503,7 +5503,7 @@ metadata:
     app.kubernetes.io/instance: "rehome-operator"
     app.kubernetes.io/component: operator
     app.kubernetes.io/part-of: rehome
-    app.kubernetes.io/version: 0.9.0
+    app.kubernetes.io/version: 0.10.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: ClusterRole
@@ -5524,7 +5524,7 @@ metadata:
     app.kubernetes.io/instance: "rehome-operator"
     app.kubernetes.io/component: operator
     app.kubernetes.io/part-of: rehome
-    app.kubernetes.io/version: 0.9.0
+    app.kubernetes.io/version: 0.10.0
 rules:
   - apiGroups: [coordination.k8s.io]
     resources: [leases]
@@ -5541,7 +5541,7 @@ metadata:
     app.kubernetes.io/instance: "rehome-operator"
     app.kubernetes.io/component: operator
     app.kubernetes.io/part-of: rehome
-    app.kubernetes.io/version: 0.9.0
+    app.kubernetes.io/version: 0.10.0
 rules:
   # `create` cannot be limited by name.
   - apiGroups: [coordination.k8s.io]
@@ -5569,7 +5569,7 @@ metadata:
     app.kubernetes.io/instance: "rehome-operator"
     app.kubernetes.io/component: operator
     app.kubernetes.io/part-of: rehome
-    app.kubernetes.io/version: 0.9.0
+    app.kubernetes.io/version: 0.10.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: Role
@@ -5589,7 +5589,7 @@ metadata:
     app.kubernetes.io/instance: "rehome-operator"
     app.kubernetes.io/component: operator
     app.kubernetes.io/part-of: rehome
-    app.kubernetes.io/version: 0.9.0
+    app.kubernetes.io/version: 0.10.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: Role
@@ -5610,7 +5610,7 @@ metadata:
     app.kubernetes.io/instance: "rehome-operator"
     app.kubernetes.io/component: operator
     app.kubernetes.io/part-of: rehome
-    app.kubernetes.io/version: 0.9.0
+    app.kubernetes.io/version: 0.10.0
 spec:
   ipFamilyPolicy: PreferDualStack
   selector:
@@ -5630,7 +5630,7 @@ metadata:
     app.kubernetes.io/instance: "rehome-operator"
     app.kubernetes.io/component: operator
     app.kubernetes.io/part-of: rehome
-    app.kubernetes.io/version: 0.9.0
+    app.kubernetes.io/version: 0.10.0
 spec:
   replicas: 2
   strategy:
@@ -5650,7 +5650,7 @@ spec:
         app.kubernetes.io/instance: "rehome-operator"
         app.kubernetes.io/component: operator
         app.kubernetes.io/part-of: rehome
-        app.kubernetes.io/version: 0.9.0
+        app.kubernetes.io/version: 0.10.0
         # The NetworkPolicies of clusters select operators by this label, which no SipCluster can set.
         sip.rehome.dev/component: operator
       annotations:
@@ -5676,7 +5676,7 @@ spec:
                     app.kubernetes.io/instance: "rehome-operator"
       containers:
         - name: operator
-          image: "rehome:0.9.0"
+          image: "rehome:0.10.0"
           imagePullPolicy: IfNotPresent
           command: [rehome]
           args:
@@ -5738,7 +5738,7 @@ metadata:
     app.kubernetes.io/instance: "rehome-operator"
     app.kubernetes.io/component: operator
     app.kubernetes.io/part-of: rehome
-    app.kubernetes.io/version: 0.9.0
+    app.kubernetes.io/version: 0.10.0
 spec:
   failurePolicy: Fail
   matchConstraints:
@@ -5802,7 +5802,7 @@ metadata:
     app.kubernetes.io/instance: "rehome-operator"
     app.kubernetes.io/component: operator
     app.kubernetes.io/part-of: rehome
-    app.kubernetes.io/version: 0.9.0
+    app.kubernetes.io/version: 0.10.0
 spec:
   failurePolicy: Fail
   matchConstraints:
@@ -5895,7 +5895,7 @@ metadata:
     app.kubernetes.io/instance: "rehome-operator"
     app.kubernetes.io/component: operator
     app.kubernetes.io/part-of: rehome
-    app.kubernetes.io/version: 0.9.0
+    app.kubernetes.io/version: 0.10.0
 spec:
   policyName: rehome-system.rehome-operator.own
   validationActions: [Deny]
@@ -5909,7 +5909,7 @@ metadata:
     app.kubernetes.io/instance: "rehome-operator"
     app.kubernetes.io/component: operator
     app.kubernetes.io/part-of: rehome
-    app.kubernetes.io/version: 0.9.0
+    app.kubernetes.io/version: 0.10.0
 spec:
   policyName: rehome-system.rehome-operator
   validationActions: [Deny]

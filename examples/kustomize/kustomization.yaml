@@ -5,4 +5,4 @@ resources: [../../deploy, calls.yaml]
 components: [../../deploy/host-network]
 # The image of the operator and of the proxies.
 images:
-  - { name: rehome, newName: registry.example/rehome, newTag: 0.9.0 }
+  - { name: rehome, newName: registry.example/rehome, newTag: 0.10.0 }

@@ -3,8 +3,8 @@ name: rehome-cluster
 description: A cluster of SIP proxies that keep live calls alive. Requires the operator of the chart rehome-operator.
 type: application
 # Both match the version in package.json.
-version: 0.9.0
-appVersion: "0.9.0"
+version: 0.10.0
+appVersion: "0.10.0"
 kubeVersion: ">=1.30.0-0"
 home: https://github.com/rehome-dev/rehome
 sources: [https://github.com/rehome-dev/rehome]

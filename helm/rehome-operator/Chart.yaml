@@ -3,8 +3,8 @@ name: rehome-operator
 description: Operator for SIP proxies. Live calls survive when their pod dies, is drained or is upgraded.
 type: application
 # Both match the version in package.json.
-version: 0.9.0
-appVersion: "0.9.0"
+version: 0.10.0
+appVersion: "0.10.0"
 kubeVersion: ">=1.30.0-0"
 home: https://github.com/rehome-dev/rehome
 sources: [https://github.com/rehome-dev/rehome]

@@ -23,7 +23,7 @@ function blocksOf(page: string, heading: string): string[] {
   const { image } = readSettings();
   const sections = readFileSync(page, 'utf8')
     .replaceAll('telephony', NAMESPACE)
-    .replaceAll('rehome:0.9.0', image)
+    .replaceAll('rehome:0.10.0', image)
     .replaceAll('{ repository: rehome }', JSON.stringify(imageParts(image)))
     .split(/^#{2,3} /m);
   const section = sections.find((each) => each.startsWith(`${heading}\n`)) ?? '';

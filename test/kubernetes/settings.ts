@@ -34,7 +34,7 @@ export function readSettings(
   if (text('KUBECONFIG') === '')
     throw new Error('KUBECONFIG does not name a cluster (test/kubernetes/README.md)');
   const settings: Settings = {
-    image: text('REHOME_E2E_IMAGE', 'rehome:0.9.0'),
+    image: text('REHOME_E2E_IMAGE', 'rehome:0.10.0'),
     nextImage: text('REHOME_E2E_NEXT_IMAGE'),
     lastImage: text('REHOME_E2E_LAST_IMAGE'),
     relayImage: text('REHOME_E2E_RELAY_IMAGE'),

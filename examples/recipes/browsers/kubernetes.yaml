@@ -3,7 +3,7 @@ apiVersion: sip.rehome.dev/v1alpha1
 kind: SipCluster
 metadata: { name: web }
 spec:
-  image: registry.example/rehome:0.9.0
+  image: registry.example/rehome:0.10.0
   listeners:
     - name: browsers
       transports: [WSS]

@@ -5,7 +5,7 @@ metadata:
   name: calls
   namespace: telephony
 spec:
-  image: registry.example/rehome:0.9.0
+  image: registry.example/rehome:0.10.0
   replicas: 3
   listeners:
     - name: outside

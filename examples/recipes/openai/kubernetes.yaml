@@ -3,7 +3,7 @@ apiVersion: sip.rehome.dev/v1alpha1
 kind: SipCluster
 metadata: { name: edge, namespace: telephony }
 spec:
-  image: registry.example/rehome:0.9.0
+  image: registry.example/rehome:0.10.0
   hostNetwork: true
   listeners:
     - { name: outside, port: 5060, sources: [198.51.100.5], advertise: { from: NodeExternalIP } }

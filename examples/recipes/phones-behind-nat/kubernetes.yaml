@@ -3,7 +3,7 @@ apiVersion: sip.rehome.dev/v1alpha1
 kind: SipCluster
 metadata: { name: phones }
 spec:
-  image: registry.example/rehome:0.9.0
+  image: registry.example/rehome:0.10.0
   listeners:
     - { name: phones, transports: [UDP, TCP], port: 5060, sources: [any], trusted: false }
     - { name: inside, port: 5070, contact: 'sip.example.internal:5070' }   # a load balancer

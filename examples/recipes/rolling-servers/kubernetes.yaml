@@ -3,7 +3,7 @@ apiVersion: sip.rehome.dev/v1alpha1
 kind: SipCluster
 metadata: { name: edge }
 spec:
-  image: registry.example/rehome:0.9.0
+  image: registry.example/rehome:0.10.0
   listeners:
     # Everyone may call the servers. If you know your callers, name their networks instead of `any`.
     - { name: outside, port: 5060, sources: [any], trusted: false, contact: Service }

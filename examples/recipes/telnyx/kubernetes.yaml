@@ -3,7 +3,7 @@ apiVersion: sip.rehome.dev/v1alpha1
 kind: SipCluster
 metadata: { name: edge, namespace: telephony }
 spec:
-  image: registry.example/rehome:0.9.0
+  image: registry.example/rehome:0.10.0
   listeners:
     - { name: outside, port: 5060, hostPort: true, advertise: { from: NodeExternalIP } }
     - { name: inside, port: 5070, contact: Service, dialing: { country: US } }

@@ -10,7 +10,7 @@ const MAX_PROBLEMS = 10;
 /** The most addresses of targets in a reload. A pod applies them all in one step, during which it answers nothing. */
 const MAX_ADDRESSES = 30_000;
 
-async function read({ file, checksFiles = true, ...room }: Reread): Promise<ReadConfig> {
+async function read({ file, checksFiles, ...room }: Reread): Promise<ReadConfig> {
   const config = readProxyConfig(file, process.env, room);
   if (!config.ok) return refused(file, config.problems);
   const count = config.value.targets.reduce((sum, { addresses }) => sum + addresses.length, 0);

@@ -33,11 +33,8 @@ const lastThreads = new WeakMap<MemoryGauge, { endedAtMs: number; memoryBytes: n
 /** What the thread is to read, and the memory that it has for that. */
 export interface Reread extends ConfigRoom {
   readonly file: string;
-  /**
-   * Whether the files that the config names are checked too. A pod of 0.8 leaves this out, so it counts as true there; release 0.10 can
-   * require it.
-   */
-  readonly checksFiles?: boolean;
+  /** Whether the files that the config names are checked too. */
+  readonly checksFiles: boolean;
 }
 
 /**

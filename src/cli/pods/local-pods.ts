@@ -11,7 +11,7 @@ export function podsOfConfig(file: string, token: string | null): DirectPod[] {
   if (!read.ok) {
     // If the file is invalid, its pod is still asked: it goes on with its former config, and reports what is wrong.
     const http = readHttpSection(file, process.env);
-    if (http) return [{ ...ownPod(http, token), configFile: file }];
+    if (http) return [ownPod(http, token)];
     throw new UsageError(`${problemsText(file, read.problems)}name a pod with --url or REHOME_URL instead`);
   }
   const { http, pod, roster } = read.value;
@@ -19,7 +19,7 @@ export function podsOfConfig(file: string, token: string | null): DirectPod[] {
   const addresses = httpAddresses(read.value);
   const others = roster.members.filter((member) => member.pod !== pod);
   return [
-    { ...memberAt(pod, own.name, own), configFile: file },
+    memberAt(pod, own.name, own),
     ...others.map(({ pod: name, role }) => ({
       ...memberAt(name, addresses[name], own),
       isWitness: role === 'witness',

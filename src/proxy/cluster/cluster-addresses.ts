@@ -27,7 +27,7 @@ type Announcement = PodMessage & { kind: 'addresses' };
 export interface ClusterAddressesParts {
   readonly knownTargets: KnownTargets;
   readonly listeners: Listeners;
-  readonly mesh: Pick<MeshView, 'alivePods' | 'pod' | 'silentPods'>;
+  readonly mesh: Pick<MeshView, 'alivePods' | 'pod'>;
   readonly live: LiveConfig;
   readonly monotonicMs: () => number;
   readonly messenger: PodMessenger;
@@ -53,8 +53,6 @@ export class ClusterAddresses {
   readonly #pods = new Map<string, string>();
   /** When each address was last announced by another pod than before, as happens all the time behind a common NAT. */
   readonly #sharedMs = new Map<string, number>();
-  /** The pods that have last announced a lower level than this pod's. */
-  readonly #older = new Set<string>();
   /** What the other living pods write into Via over UDP. */
   readonly #vias = new Map<string, Announcement['vias']>();
 
@@ -107,8 +105,7 @@ export class ClusterAddresses {
   }
 
   /** Stores the addresses and the time that another pod has sent. */
-  learn(from: string, { addresses, clock, level, others, vias }: Omit<Announcement, 'kind'>): void {
-    this.#noteLevel(from, level);
+  learn(from: string, { addresses, clock, others, vias }: Omit<Announcement, 'kind'>): void {
     if (clock) {
       this.#parts.runtime.clock.compare(clock);
       this.#vias.set(from, vias);
@@ -128,26 +125,9 @@ export class ClusterAddresses {
     }
   }
 
-  /** A pod of release 0.8 that may take a call over: one that is alive, or only silent. Release 0.10 removes this check. */
-  get olderPod(): string | undefined {
-    const { mesh } = this.#parts;
-    if (this.#older.size === 0) return undefined;
-    return [...mesh.alivePods(), ...mesh.silentPods()].find((pod) => this.#older.has(pod));
-  }
-
-  /** Whether a pod has announced release 0.8. Release 0.10 removes this check. */
-  isOlder(pod: string): boolean {
-    return this.#older.has(pod);
-  }
-
   /** The host:port that another pod writes into Via at a listener, over UDP; undefined if it has not announced that. */
   sentByOf(pod: string, listener: string): string | undefined {
     return this.#vias.get(pod)?.find((each) => each.listener === listener)?.sentBy;
-  }
-
-  #noteLevel(pod: string, level = 0): void {
-    if (level < MESSAGE_LEVEL) this.#older.add(pod);
-    else this.#older.delete(pod);
   }
 
   #notePod(address: string, pod: string): void {

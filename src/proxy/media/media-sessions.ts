@@ -28,7 +28,6 @@ import {
 } from '../../sip/index.ts';
 import { EDIT } from '../base/edit-key.ts';
 import type { Runtime } from '../base/runtime.ts';
-import type { ClusterAddresses } from '../cluster/cluster-addresses.ts';
 import type { MediaQuality } from './engines/media-quality.ts';
 import type { Description } from './engines/relay-engine.ts';
 import { relayOf, type RelayAddress } from '../../dialog/record/relay-address.ts';
@@ -62,9 +61,7 @@ interface Offer {
   original: string;
 }
 
-export interface MediaSessionsParts extends SessionCommandsParts {
-  readonly addresses: ClusterAddresses;
-}
+export interface MediaSessionsParts extends SessionCommandsParts {}
 
 /**
  * Puts media relays between the endpoints of calls. A session description is changed on its way into the pod, so the record
@@ -138,16 +135,15 @@ export class MediaSessions {
     call.outbox.after(this.commands.end.bind(this.commands, call.record, relayOf(media)), offer);
   }
 
-  /** What a new leg keeps if its endpoint takes only one offer. A pod of 0.8 would ignore that in the record. */
+  /** What a new leg keeps if its endpoint takes only one offer. */
   #firstOnlyOf({ record }: MediaCall, relays: string, leg: LegStart): FirstOnly | undefined {
-    const { addresses, knownTargets } = this.#parts;
-    if (!knownTargets.isFirstOnly(leg)) return undefined;
-    const { olderPod } = addresses;
-    if (olderPod === undefined && this.#parts.relays.settingsOf(relays)?.engine !== 'RTPProxy')
-      return { keys: [] };
-    const why =
-      olderPod === undefined ? 'the relay is no rtpengine' : `pod ${olderPod} runs an earlier release`;
-    this.#runtime.decisions.aboutCall(record, 'relay', `ignores offers: FirstOnly: ${why}`);
+    if (!this.#parts.knownTargets.isFirstOnly(leg)) return undefined;
+    if (this.#parts.relays.settingsOf(relays)?.engine !== 'RTPProxy') return { keys: [] };
+    this.#runtime.decisions.aboutCall(
+      record,
+      'relay',
+      'ignores offers: FirstOnly: the relay is no rtpengine',
+    );
     return undefined;
   }
 

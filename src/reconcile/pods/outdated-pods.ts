@@ -7,7 +7,6 @@ import { settingsOfPods } from '../config/pod-settings.ts';
 import { peerPorts } from '../network/peer-ports.ts';
 import { withPortsInUse } from '../network/ports-in-use.ts';
 import { lacksPartOf } from './missing-parts.ts';
-import { withDefaultRequests } from './pod-resources.ts';
 import { podObject } from './pod-template.ts';
 import type { PodView } from '../views/pod-view.ts';
 import { restartHash } from './restart-hash.ts';
@@ -31,10 +30,9 @@ export function hasFixedSettings(pod: PodView, spec: SipClusterSpec): boolean {
   return pod.report !== undefined && !followsSettings(pod, spec);
 }
 
-/** Whether a pod must be replaced for a spec. One that names the default requests is as good as one that has got them. */
+/** Whether a pod must be replaced for a spec. */
 export function needsReplacement(pod: PodView, spec: SipClusterSpec): boolean {
-  if (![spec, withDefaultRequests(spec)].some((each) => restartHash(each) === restartHashOf(pod)))
-    return true;
+  if (restartHash(spec) !== restartHashOf(pod)) return true;
   return !hasStartedWith(pod, spec) && hasFixedSettings(pod, spec);
 }
 

@@ -1,5 +1,4 @@
-import { memoised } from '../../common/memoised.ts';
-import type { PodTemplate, SipClusterSpec } from '../../schema/resources/sip-cluster.ts';
+import type { PodTemplate } from '../../schema/resources/sip-cluster.ts';
 
 /**
  * The default resource requests of a pod. They are not part of the spec or its hashes, so
@@ -19,9 +18,3 @@ export function podResources(template: PodTemplate): PodTemplate['resources'] {
   const requests = { ...defaultRequests(template), ...resources.requests };
   return Object.keys(requests).length === 0 ? resources : { ...resources, requests };
 }
-
-/** A spec with its default requests written out, as the chart of release 0.8 did. */
-export const withDefaultRequests: (spec: SipClusterSpec) => SipClusterSpec = memoised((spec) => ({
-  ...spec,
-  podTemplate: { ...spec.podTemplate, resources: podResources(spec.podTemplate) },
-}));

@@ -46,7 +46,7 @@ export const templateHash: (spec: SipClusterSpec) => string = memoised((spec) =>
     listeners: spec.listeners.map((listener) => ({
       ...listener,
       reservedAddresses: undefined,
-      // The hashes that release 0.8 has given to its pods leave out `true`, which was its default.
+      // All releases must compute the same hashes, so `true` is left out like a default.
       trusted: listener.trusted ? undefined : false,
     })),
     dns: lagMs === undefined && podNames === undefined ? undefined : { lagMs, podNames },

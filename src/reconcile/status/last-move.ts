@@ -73,13 +73,12 @@ function causeOf(
   world: World,
   draining: ReadonlyMap<string, MoveReason>,
 ): MoveReason {
-  // A pod of 0.8 sends only the words. Release 0.10 removes this default.
-  const { why: reason, restarted = reason.includes('has restarted') } = takeover;
+  const { why: reason, restarted } = takeover;
   if (takeover.claim !== 'handover' && hadOwner(shard, takeover) && isFullRestart(world))
     return { cause: 'PodRestarted', reason: ALL_RESTARTED };
   switch (takeover.claim) {
     case 'dead':
-      return { cause: restarted ? 'PodRestarted' : 'PodDied', reason };
+      return { cause: restarted === true ? 'PodRestarted' : 'PodDied', reason };
     case 'vacant':
       return { cause: hadOwner(shard, takeover) ? 'PodDied' : 'FirstPlacement', reason };
     case 'handover':

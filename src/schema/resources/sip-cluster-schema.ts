@@ -64,7 +64,7 @@ export const DEFAULT_PROGRESS_DEADLINE_MS = 600_000;
 export const DEFAULT_CALL_WAIT_MS = 600_000;
 
 /** Image of the proxies if the spec has none. */
-const DEFAULT_IMAGE = 'rehome:0.9.0';
+const DEFAULT_IMAGE = 'rehome:0.10.0';
 /**
  * The limits on the lists of a spec. With more entries, the rules of the CRD would exceed the cost limit of the API
  * server.
@@ -246,7 +246,7 @@ export const sipClusterSchema = object({
     default: 12,
   },
   image: {
-    schema: matching('the name of an image, such as registry.example/rehome:0.9.0', IMAGE, 512),
+    schema: matching('the name of an image, such as registry.example/rehome:0.10.0', IMAGE, 512),
     doc: 'Container image of the pods.',
     restart: IN_TEMPLATE,
     default: DEFAULT_IMAGE,

@@ -64,7 +64,7 @@ describe('rehome plan --from', () => {
       { routes: [route('+0*'), ...SPEC.routes] },
       'routes[0]|applies live|added: {from: public, match: {requestUri: +0*}, to: pbx, via: public}',
     ],
-    [{ image: 'rehome:2' }, 'image|replaces pods|rehome:0.9.0 -> rehome:2'],
+    [{ image: 'rehome:2' }, 'image|replaces pods|rehome:0.10.0 -> rehome:2'],
     [
       { listeners: [{ ...SPEC.listeners[0], port: 5080 }] },
       'listeners[public].port|replaces pods|5060 -> 5080',

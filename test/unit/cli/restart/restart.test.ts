@@ -81,13 +81,6 @@ test.each([false, true])(
   },
 );
 
-test('a proxy that cannot check its files beforehand is named, and restarts', async () => {
-  const context = { ...newContext(), stdout: { write: jest.fn() } };
-  const check = (pod) => pod === 'c' && Promise.reject(new PageError(404, 'unknown page'));
-  expect(await restartWith(() => ({}), { check, context })).toEqual(['a,b,c', undefined]);
-  expect(context.stdout.write).toHaveBeenCalledWith(expect.stringMatching(/^c runs 0.8/));
-});
-
 test.each([
   ['pbx is down', (_, ageMs) => ageMs >= 7000 && { problems: [DOWN] }],
   ['no path', (_, ageMs) => (ageMs >= 7000 ? { notes: [PATH] } : serverIn('reached'))],

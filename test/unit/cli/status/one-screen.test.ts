@@ -196,7 +196,7 @@ const serverOf = (target, address, more) => ({ ...SERVER, target, address, names
 const trafficOf = (target, more) => ({ target, callsPerSecond: 1, failuresPerSecond: 0, ...more });
 const lineOf = (lines, start) => lines.find((line) => line.startsWith(start)).split(/  +/);
 
-test('the ASR and the ACD weigh each pod by its calls, and leave out a pod of 0.8', async () => {
+test('the ASR and the ACD weigh each pod by its calls, and leave out a pod without figures', async () => {
   const figures = [
     { attempts: 90, asr: 0.5, ended: 30, acdSeconds: 100 },
     { attempts: 10, asr: 1, ended: 10, acdSeconds: 200 },
@@ -231,7 +231,7 @@ test.each([
   },
 );
 
-test('a target whose problem a pod of 0.8 lists is not shown as not probed', async () => {
+test('a failing target without recent traffic is not shown as not probed', async () => {
   const problems = [entry('TargetFailing', 'carrier', 'its calls have failed')];
   const reports = PODS.map((pod) => report(pod, { problems, targets: [serverOf('carrier', 'sbc:5060')] }));
   expect(lineOf(await status(reports), 'carrier')[3]).toBe('calls fail');

@@ -9,16 +9,6 @@ function newPod(podTemplate: object): Pod {
 }
 
 test.each([
-  [{ cpu: '250m', memory: '256Mi' }, 'True'],
-  [{ cpu: '500m', memory: '256Mi' }, 'False'],
-])('after the requests %j are removed from the spec, UpToDate is %s', (requests, status) => {
-  const cluster = settled({ shards: 3, podTemplate: { resources: { requests } } });
-  cluster.change({ podTemplate: { resources: { requests: {} } } });
-  cluster.run(2);
-  expect(cluster.status.conditions.find(({ type }) => type === 'UpToDate').status).toBe(status);
-});
-
-test.each([
   [{}, { cpu: '250m', memory: '256Mi' }],
   [{ requests: { cpu: '2' } }, { cpu: '2', memory: '256Mi' }],
   [{ requests: { cpu: '0', memory: '0' } }, { cpu: '0', memory: '0' }],

@@ -41,7 +41,6 @@ test.each([
 test.each([
   ['says so', { restarted: true, why: 'other words' }, 'PodRestarted'],
   ['denies it', { restarted: false, why: 'edge-0 is silent' }, 'PodDied'],
-  ['runs 0.8, and has only the words', { why: 'edge-0 has restarted' }, 'PodRestarted'],
 ])('whether a dead owner has restarted follows from a new owner that %s', (_, fields, cause) => {
   const shard = {
     arrival: { ...takeover(2), claim: 'dead', ...fields },

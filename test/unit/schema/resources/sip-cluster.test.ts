@@ -12,7 +12,7 @@ test('a spec needs only listeners; all other fields have a default', () => {
   expect(parsed.ok && parsed.value).toEqual({
     replicas: 3,
     shards: 12,
-    image: 'rehome:0.9.0',
+    image: 'rehome:0.10.0',
     podTemplate: {
       labels: {},
       annotations: {},

@@ -94,20 +94,6 @@ describe('an agent with offers: FirstOnly', () => {
     expect(pod.callsAt(ONE)[0].get(H.SessionExpires)).toBe('1800');
   });
 
-  test('is treated like any server while a pod of release 0.8 is alive', () => {
-    const pod = new ReplacingPod(FIRST_ONLY, true);
-    const marked = (): unknown[] => [...pod.pod.calls.values()].map(({ record }) => record.legs[1].firstOnly);
-    pod.mesh.setAlive('b');
-    for (const level of [6, 7]) {
-      pod.pod.addresses.learn('b', { addresses: [], others: [], level });
-      pod.talk();
-      pod.run(100);
-      pod.grantClaims();
-      pod.run(1_000);
-    }
-    expect(marked()).toEqual([undefined, { keys: [] }]);
-  });
-
   test('has its session refreshed by the pod when that is its turn', () => {
     const pod = new AgentCall({ headers: [TIMER, [H.SessionExpires, '90;refresher=uas']] });
     const headers: HeaderLine[] = [[H.SessionExpires, '90;refresher=uac']];

@@ -1,5 +1,5 @@
 import { beforeEach, describe, expect, test } from '@jest/globals';
-import { MESSAGE_LEVEL, type PodMessage } from '../../../../../src/proxy/cluster/pod-message.ts';
+import type { PodMessage } from '../../../../../src/proxy/cluster/pod-message.ts';
 import type { Flow } from '../../../../../src/proxy/transport/flow.ts';
 import { buildResponse, uriOf, H, type SipMessage } from '../../../../../src/sip/index.ts';
 import { CONTACT, newPhonePod, PHONE, REGISTRAR, type PhonePod } from './phone-pod.ts';
@@ -109,12 +109,11 @@ test('a keep-alive has no transaction, and is retransmitted until it is answered
   expect([pings().length, sent()]).toEqual([3, 10]);
 });
 
-/** Pod b announces itself, as release 0.9 or as 0.8. */
-function announce(isOlder = false): void {
+/** Pod b announces itself. */
+function announce(): void {
   const vias = [{ listener: 'public', sentBy: '203.0.113.2:5062' }];
   const clock = pod.runtime.clock.read();
-  const ofRelease = isOlder ? { level: 6 } : { level: MESSAGE_LEVEL, vias };
-  pod.pod.inbox.deliver('b', { kind: 'addresses', addresses: [], others: [], clock, ...ofRelease });
+  pod.pod.inbox.deliver('b', { kind: 'addresses', addresses: [], others: [], clock, vias });
 }
 
 function told(...kinds: string[]): PodMessage[] {
@@ -138,13 +137,10 @@ describe('the NAT is opened for a spare pod', () => {
     expect(await pod.metric('rehome_drops_total{reason="stray_response"}')).toBe(0);
   });
 
-  test.each([
-    ['it runs release 0.8', true, 2_200],
-    ['the keep-alive had to be retransmitted', false, 2_800],
-  ])('by that pod, if %s', (_why, isOlder, answerMs) => {
-    announce(isOlder);
+  test('by that pod, if the keep-alive had to be retransmitted', () => {
+    announce();
     register();
-    pod.clock.advance(answerMs);
+    pod.clock.advance(2_800);
     answer();
     pod.clock.advance(100);
     expect(told('openNat')).toEqual([{ kind: 'openNat', contact: CONTACT, flow: { ...PHONE, via: 'a' } }]);
@@ -173,27 +169,5 @@ describe('the owner of a binding whose flow another pod has', () => {
     pod.pod.inbox.deliver('b', { kind: 'flowState', id: pod.bindings()[0].id, state: 'dropped' });
     pod.clock.advance(2_200);
     expect(told('keepFlow')).toHaveLength(2);
-  });
-
-  test('sends both OPTIONS through that pod if it runs release 0.8', () => {
-    announce(true);
-    pod.clock.advance(2_200);
-    answer(pod.emitted('OPTIONS')[0]?.request);
-    pod.clock.advance(100);
-    const sent = pod.emitted('OPTIONS').map(({ flow, request }) => [flow, request.via?.maddr]);
-    expect(sent).toEqual([
-      [PHONE, ''],
-      [PHONE, '203.0.113.1'],
-    ]);
-    expect(told('keepFlow')).toEqual([]);
-  });
-
-  test('leaves the keep-alives to that pod once it is upgraded', () => {
-    announce(true);
-    pod.clock.advance(10_000);
-    announce();
-    pod.mesh.sent.length = 0;
-    pod.clock.advance(40_000);
-    expect([told('keepFlow').length, pod.emitted('OPTIONS')]).toEqual([1, []]);
   });
 });
