@@ -3,7 +3,7 @@ import type { OptionSpec } from '../command-spec.ts';
 /** The options that only `rehome trace` has. */
 export const TRACE_OPTIONS: Readonly<Record<string, OptionSpec>> = {
   since: { value: 'TIME', help: 'only calls that began, moved or ended since then, such as 10m or 14:03' },
-  until: { value: 'TIME', help: 'only calls that began before then' },
+  until: { value: 'TIME', help: 'only calls that began by then, such as 14:05 for up to 14:05:59' },
   status: { value: 'STATUS', help: 'only calls with this final response on a leg, such as 403 or 4xx' },
   method: {
     value: 'METHOD',
