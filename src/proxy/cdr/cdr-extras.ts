@@ -5,6 +5,7 @@ import type { DialogRecord } from '../../dialog/record/record.ts';
 import type { KeptHeader } from '../../dialog/record/transfer-record.ts';
 import type { Cdr } from '../../schema/reports/cdr.ts';
 import type { SipMessage } from '../../sip/index.ts';
+import { maskCredentialValues } from '../base/credential-headers.ts';
 import { textOf, unmaskedTextOf } from './cdr-text.ts';
 
 /**
@@ -29,7 +30,7 @@ export function headersForCdr(invite: SipMessage, names: readonly string[]): Kep
 export function namedTexts(texts: readonly KeptHeader[] | undefined): Record<string, string> {
   if (!texts?.length) return {};
   const masked = ({ name, value }: KeptHeader): string =>
-    maskSecrets(`\r\n${name}: ${value}`).slice(name.length + 4);
+    maskCredentialValues(maskSecrets(`\r\n${name}: ${value}`)).slice(name.length + 4);
   const first = texts.filter(({ name }, index) => texts.findIndex((each) => each.name === name) === index);
   return Object.fromEntries(first.map((each) => [each.name, unmaskedTextOf(masked(each))]));
 }

@@ -1,5 +1,4 @@
 import { fnv1a } from '../../../common/fnv.ts';
-import { maskForTrace } from '../../../dialog/privacy/mask-secrets.ts';
 import type { DialogRecord } from '../../../dialog/record/record.ts';
 import type {
   LegOutline,
@@ -7,6 +6,7 @@ import type {
   TracedEvent,
   TraceEventsReport,
 } from '../../../schema/reports/trace-report.ts';
+import { maskForExport } from '../../base/credential-headers.ts';
 import type { TokenKeys } from '../../base/keys.ts';
 import type { Runtime } from '../../base/runtime.ts';
 import type { Call } from '../../calls/call.ts';
@@ -157,6 +157,6 @@ export class CallEvents {
 
   #shown(text: string): string {
     const allowed = this.#reader?.text(text) ?? text;
-    return this.#fetch.showsSecrets ? allowed : maskForTrace(allowed);
+    return this.#fetch.showsSecrets ? allowed : maskForExport(allowed);
   }
 }

@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { maskForTrace } from '../../../../dialog/privacy/mask-secrets.ts';
+import { maskForExport } from '../../../base/credential-headers.ts';
 import type { FindAddresses } from '../../../../runtime/address-lookup.ts';
 import type { HepSettings } from '../../../../schema/config/capture-settings.ts';
 import type { Runtime } from '../../../base/runtime.ts';
@@ -83,7 +83,7 @@ export class HepSender {
     for (const content of this.#queue) {
       if (this.#bytes <= restBytes) break;
       this.#bytes -= bytesOf(content);
-      packets.push(this.#encoder.encode({ ...content, payload: maskForTrace(content.payload) }));
+      packets.push(this.#encoder.encode({ ...content, payload: maskForExport(content.payload) }));
     }
     this.#queue.splice(0, packets.length);
     socket.send(packets);
