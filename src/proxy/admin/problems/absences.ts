@@ -38,11 +38,16 @@ export class Absences {
     });
   }
 
+  /** Whether a pod has stopped as it had announced. */
+  hasLeft(pod: string): boolean {
+    return this.#parts.leaving.hasJustLeft(pod);
+  }
+
   /** Whether a pod is being replaced. A pod that an operator has just created cannot know why an older one is gone, and leaves that to the others. */
   isPlanned({ pod, role }: Pick<MemberReport, 'pod' | 'role'>): boolean {
-    const { config, leaving, mesh, runtime } = this.#parts;
+    const { config, mesh, runtime } = this.#parts;
     const isNew = config.managed && runtime.monotonicMs() - this.#startedMs < REPLACEMENT_MS;
-    return leaving.hasJustLeft(pod) || (isNew && role === 'proxy' && !mesh.wasAlive(pod));
+    return this.hasLeft(pod) || (isNew && role === 'proxy' && !mesh.wasAlive(pod));
   }
 
   /** What has become of the calls that this pod has taken over since the death of another one. */

@@ -6,7 +6,7 @@ import type { Finding } from './problem-list.ts';
 import { CHANGE_ROSTER } from './setting-problems.ts';
 
 type Settings = Pick<ProxyConfig, 'managed' | 'replication' | 'roster'>;
-type KnownAbsences = Pick<Absences, 'callsTakenFrom' | 'isPlanned'>;
+type KnownAbsences = Pick<Absences, 'callsTakenFrom' | 'hasLeft' | 'isPlanned'>;
 
 const BEING_REPLACED = {
   isNote: true,
@@ -112,8 +112,10 @@ function majorityProblems(
 
 function downProblem(member: MemberReport, absences: KnownAbsences, hasQuorum: boolean): Finding {
   const subject = podNameOf(member.pod);
-  if (hasQuorum && absences.isPlanned(member))
-    return { kind: 'MemberDown', subject, what: `${subject} has stopped as planned`, ...BEING_REPLACED };
+  if (hasQuorum && absences.isPlanned(member)) {
+    const state = absences.hasLeft(member.pod) ? 'has stopped as planned' : 'has not been heard from yet';
+    return { kind: 'MemberDown', subject, what: `${subject} ${state}`, ...BEING_REPLACED };
+  }
   const counts = Object.entries(absences.callsTakenFrom(member.pod)).filter(([, calls]) => calls);
   return { kind: 'MemberDown', subject, what: `${subject} is down`, ...Object.fromEntries(counts) };
 }

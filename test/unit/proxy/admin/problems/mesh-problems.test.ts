@@ -37,3 +37,13 @@ test('only for a changed roster is "rehome restart" not the remedy', () => {
     undefined,
   ]);
 });
+
+test.each([
+  [true, 'b has stopped as planned'],
+  [false, 'b has not been heard from yet'],
+])('a pod is said to have stopped only if it has left (%s)', (hasLeft, what) => {
+  const members = ['b', 'c'].map((pod) => ({ pod, role: 'proxy', alive: pod === 'c', voter: true }));
+  const absences = { ...UNPLANNED, isPlanned: () => true, hasLeft: () => hasLeft };
+  const problems = meshProblems(meshReport({ members, majorityAlive: true }), proxyConfig(), absences);
+  expect(problems.filter(({ kind }) => kind === 'MemberDown')).toMatchObject([{ what }]);
+});
