@@ -57,5 +57,5 @@ function show<Report extends PodList>(
         );
     return formats[format]?.(reports) ?? '';
   };
-  return showReports(line, context, { page: pageWith(path, query), text });
+  return showReports(line, context, { page: pageWith(path, query), isSearch: true, text });
 }

@@ -2,6 +2,7 @@ import { askPods, type Answers, type PodSource } from './ask-pods.ts';
 import type { CommandLine } from '../command-line.ts';
 import { EXIT_FAILED, type ConsoleContext } from '../console-context.ts';
 import { clusterSource, type ClusterSource, type PodScope } from './find-pods.ts';
+import { patientPods } from './patient-pods.ts';
 import { printableJson } from '../../common/printable.ts';
 
 /** How often a command that watches looks again. */
@@ -13,6 +14,8 @@ const CLEAR = '\u001b[H\u001b[2J';
 export interface ReportView<T> {
   page: string;
   scope?: PodScope;
+  /** Whether a busy pod may take long for the page. */
+  isSearch?: boolean;
   readonly text: (
     reports: readonly T[],
     silent: Answers<T>['silent'],
@@ -24,7 +27,7 @@ export interface ReportView<T> {
 export async function showReports<T>(
   line: CommandLine,
   context: ConsoleContext,
-  { page, scope, text }: ReportView<T>,
+  { isSearch, page, scope, text }: ReportView<T>,
 ): Promise<number> {
   const { stdout, stderr, interrupted, pause } = context;
   const source = await clusterSource(line, context, scope);
@@ -33,7 +36,7 @@ export async function showReports<T>(
     const all = await source.pods();
     // JSON shows only the named pods, since a script may ask one pod after another and add up the results.
     const pods = line.text('output') === 'json' ? all.filter((pod) => isNamed(line, pod)) : all;
-    const { reports, failures, silent } = await askPods<T>(pods, page);
+    const { reports, failures, silent } = await askPods<T>(isSearch ? patientPods(pods) : pods, page);
     const body =
       line.text('output') === 'json'
         ? `${printableJson(JSON.stringify(reports, undefined, 2))}\n`

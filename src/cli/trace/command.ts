@@ -7,6 +7,7 @@ import { queryIn, selectedCalls } from '../calls/call-selection.ts';
 import type { CommandLine } from '../command-line.ts';
 import type { ConsoleContext } from '../console-context.ts';
 import { podFinder } from '../pods/find-pods.ts';
+import { patientPods } from '../pods/patient-pods.ts';
 import { exitCodeOf, WATCH_EVERY_MS } from '../pods/show-reports.ts';
 import { periodFilters } from '../calls/since.ts';
 import { findLadders, MAX_LADDERS, type FoundLadders } from './find-ladders.ts';
@@ -38,7 +39,7 @@ export async function runTrace(line: CommandLine, context: ConsoleContext): Prom
   const findPods = await podFinder(line, context);
   if (line.has('follow')) return follow(line, context, { findPods, query });
   const pods = await findPods();
-  const found = await findLadders(pods, query);
+  const found = await findLadders(patientPods(pods), query);
   stdout.write(format ? await format(found.ladders, found.failures) : textOf(found.ladders, line));
   const lacking =
     format === pcapOf ? found.ladders.filter(({ rows }) => rows.every(({ kind }) => kind !== 'message')) : [];
@@ -63,7 +64,7 @@ async function follow(
   stderr.write(`Waiting for calls; Ctrl-C ${format ? 'writes the file' : 'ends'}.\n`);
   for (let isLast = false; !isLast;) {
     isLast = interrupted.aborted;
-    const { failures, ladders } = await findLadders(await findPods(), query);
+    const { failures, ladders } = await findLadders(patientPods(await findPods()), query);
     for (const failure of failures.filter((each) => !known.includes(each))) stderr.write(`${failure}\n`);
     known = failures;
     const due = [...followed.update(ladders), ...(isLast ? followed.update([]) : [])];

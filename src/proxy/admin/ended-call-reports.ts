@@ -9,12 +9,13 @@ import { cdrsIn, type RecentCdrs } from '../cdr/recent-cdrs.ts';
 
 /**
  * Lists the last CDRs that a query selects, or says what is wrong with the query. It yields to the event loop between
- * blocks of CDRs.
+ * blocks of CDRs, and rejects once `signal` is aborted.
  */
 export async function reportEndedCalls(
   pod: string,
   recent: RecentCdrs,
   query: URLSearchParams,
+  signal?: AbortSignal,
 ): Promise<CdrsReport | string> {
   const list = readListQuery(query, [...SELECTOR_KEYS, 'account', 'since', 'until', 'status', 'target']);
   if (typeof list === 'string') return list;
@@ -29,18 +30,25 @@ export async function reportEndedCalls(
     Number(one[time] < other[time]) - Number(one[time] > other[time]);
   let cdrs: Cdr[] = [];
   let total = 0;
+  const part = plainStartOf(list.filters['callId']);
   for (const block of recent.blocks.filter(({ lastMs }) => lastMs >= sinceMs)) {
     const isTooOld = block.lastMs < Date.parse(cdrs[list.limit - 1]?.[time] ?? '');
     if (selectsAll && isTooOld) {
       total += block.count;
       continue;
     }
-    const found = cdrsIn(block).filter(selects);
+    const found = cdrsIn(block, part).filter(selects);
     total += found.length;
     if (!isTooOld) cdrs = [...cdrs, ...found.reverse()].sort(newestFirst).slice(0, list.limit);
     await setImmediate();
+    signal?.throwIfAborted();
   }
   return { pod, total, keptSince, cdrs: cdrs.reverse() };
+}
+
+/** The start of a Call-ID that JSON writes as it is. Lines without that text need not be parsed. */
+function plainStartOf(callId = ''): string {
+  return callId.replace(/[^!-~].*|["\\].*/s, '');
 }
 
 function selectorOf(filters: ListQuery['filters']): ((cdr: Cdr) => boolean) | string {

@@ -78,7 +78,7 @@ export function buildAdmin(
     checkRestart: () => restart.check(),
     candidates: (filter) => reportCandidates(given, filter, runtime.wallMs()),
     hangUps: hasOperator(config) ? undefined : given.hangUps,
-    endedCalls: (query) => reportEndedCalls(config.pod, recentCdrs, query),
+    endedCalls: (query, signal) => reportEndedCalls(config.pod, recentCdrs, query, signal),
     bindings: (query) => reportBindings(config.pod, registrations.all, query, runtime.wallMs()),
     traces,
     desk,

@@ -1,5 +1,5 @@
 import { parseUri } from '../../sip/index.ts';
-import { accountKey } from './accounts/accounts.ts';
+import { accountKey, asBytes } from './accounts/accounts.ts';
 import { PartyPattern, type MatchExtent } from './party-pattern.ts';
 
 /** The keys of a query that select calls, whether they are live or have ended. */
@@ -47,23 +47,25 @@ export interface CallFacts {
 /** Compares calls with a selection. */
 export class CallSelector {
   readonly #selection: Selection;
+  readonly #callIds: readonly string[] | undefined;
   readonly #from: PartyPattern | undefined;
   readonly #to: PartyPattern | undefined;
   readonly #party: PartyPattern | undefined;
 
   constructor(selection: Selection, extent: MatchExtent = 'part') {
-    const { from, to, party } = selection;
+    const { callId, from, to, party } = selection;
     this.#selection = selection;
+    this.#callIds = callId === undefined ? undefined : formsOfCallId(callId);
     [this.#from, this.#to, this.#party] = [from, to, party].map((text) =>
       text === undefined ? undefined : new PartyPattern(text, extent),
     );
   }
 
   selects(call: CallFacts): boolean {
-    const { callId, endpoint, listener, relay, shard, source, target } = this.#selection;
+    const { endpoint, listener, relay, shard, source, target } = this.#selection;
     return (
       isAmong(shard, [call.shard]) &&
-      isAmong(callId, call.callIds) &&
+      (this.#callIds?.some((callId) => call.callIds.includes(callId)) ?? true) &&
       isAmong(source, [call.source]) &&
       isAmong(endpoint, call.endpoints) &&
       isAmong(listener, call.listeners) &&
@@ -89,6 +91,11 @@ export class CallSelector {
       accounts.some((name) => name !== '' && name.toLowerCase() === accountKey(account))
     );
   }
+}
+
+/** A Call-ID as text, as CDRs have it, and with one character for each of its bytes, as messages and records have it. */
+export function formsOfCallId(typed: string): string[] {
+  return [typed, asBytes(typed)];
 }
 
 /** The user or number in a Request-URI, without the host, which is the pod's own address in every call. */

@@ -169,9 +169,9 @@ export function sizeOf({ bytes }: CdrBlock): number {
   return Math.max(bytes.length, MIN_BLOCK_BYTES);
 }
 
-/** The CDRs of a block, oldest first, without what a crash or a disk has damaged. */
-export function cdrsIn(block: Pick<CdrBlock, 'bytes' | 'isOpen'>): Cdr[] {
-  return linesIn(block).flatMap((line) => storedCdr(line) ?? []);
+/** The CDRs of a block whose lines contain `part`, oldest first, without what a crash or a disk has damaged. */
+export function cdrsIn(block: Pick<CdrBlock, 'bytes' | 'isOpen'>, part = ''): Cdr[] {
+  return linesIn(block).flatMap((line) => (line.includes(part) ? (storedCdr(line) ?? []) : []));
 }
 
 /** The lines of a block, without a last line that is cut off. A block that cannot be decompressed has no lines. */

@@ -125,6 +125,9 @@ export interface TraceSearchReport {
   matches: TraceMatch[];
 }
 
+/** How long a search of messages or CDRs may take, in ms. */
+export const SEARCH_WITHIN_MS = 60_000;
+
 /** Number of keys that GET /debug/trace/events takes. */
 export const MAX_TRACE_KEYS = 8;
 

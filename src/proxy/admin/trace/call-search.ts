@@ -3,7 +3,7 @@ import { firstCallerOf } from '../../../dialog/record/either-leg.ts';
 import type { DialogRecord } from '../../../dialog/record/record.ts';
 import type { TraceMatch } from '../../../schema/reports/trace-report.ts';
 import { H, parseMessage, SipMessage } from '../../../sip/index.ts';
-import { dialledIn, type CallFacts } from '../../base/call-selector.ts';
+import { dialledIn, formsOfCallId, type CallFacts } from '../../base/call-selector.ts';
 import type { Calls } from '../../calls/call-table.ts';
 import { factsOf } from '../../calls/dialog-filter.ts';
 import type { Dialings } from '../../routing/routes/dialings.ts';
@@ -16,6 +16,8 @@ import type { TraceSearch } from './trace-query.ts';
 
 /** Methods that belong to an earlier request. Their responses do not say how a call went. */
 const FOLLOWING: ReadonlySet<string> = new Set(['ACK', 'BYE', 'CANCEL', 'PRACK']);
+/** The start of a message that begins no call, and so need not be parsed. */
+const NO_FIRST_REQUEST = new RegExp(`^(?:SIP/|(?:${[...FOLLOWING].join('|')}) )`);
 
 export interface CallSearchParts {
   readonly calls: Calls;
@@ -46,8 +48,8 @@ export class CallSearch {
   /** Does the search in short steps, and returns the newest matches. */
   *run(): Generator<undefined, TraceMatch[]> {
     const { onlyCallId, status } = this.#search;
-    const wanted = onlyCallId === undefined ? undefined : fnv1a(onlyCallId);
-    const isWanted = (key: number): boolean => wanted === undefined || key === wanted;
+    const wanted = onlyCallId === undefined ? undefined : formsOfCallId(onlyCallId).map((id) => fnv1a(id));
+    const isWanted = (key: number): boolean => wanted === undefined || wanted.includes(key);
     if (status !== undefined) yield* this.#visitAll(isWanted, this.#noteStatus.bind(this, status));
     yield* this.#visitAll(isWanted, (entry) => {
       if (wanted !== undefined || this.#selects(entry)) this.#add(entry);
@@ -84,11 +86,10 @@ export class CallSearch {
   }
 
   #selects(entry: Entry): boolean {
-    if (entry.atMs + this.#offsetMs > this.#search.untilMs) return false;
+    if (Math.floor(entry.atMs + this.#offsetMs) > this.#search.untilMs) return false;
     if (entry.head.startsWith(DECISION_HEAD)) return this.#selectsCall(readDecision(entry).facts);
-    const request = entry.text.startsWith('SIP/') ? undefined : parseMessage(entry.text);
-    if (!(request instanceof SipMessage) || request.toTag !== '' || FOLLOWING.has(request.method))
-      return false;
+    const request = NO_FIRST_REQUEST.test(entry.text) ? undefined : parseMessage(entry.text);
+    if (!(request instanceof SipMessage) || request.toTag !== '') return false;
     const { method, selector } = this.#search;
     const hasMethod = method === undefined ? request.method !== 'OPTIONS' : request.method === method;
     return hasMethod && selector.selects(factsOfRequest(request, entry, this.#parts.routes.dialings));
@@ -116,7 +117,7 @@ export class CallSearch {
     const { limit, status, untilMs } = this.#search;
     const systemMs = atMs + this.#offsetMs;
     const hasStatus = status === undefined || this.#withStatus.has(key) || this.#withStatus.has(otherKey);
-    if (!hasStatus || systemMs > untilMs) return;
+    if (!hasStatus || Math.floor(systemMs) > untilMs) return;
     this.#found.set(key, Math.max(systemMs, this.#found.get(key) ?? 0));
     if (this.#found.size < 2 * limit) return;
     const newest = this.#newest();

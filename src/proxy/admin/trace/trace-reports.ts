@@ -7,7 +7,7 @@ import { readTraceFetch, readTraceSearch } from './trace-query.ts';
 
 /** How long a query runs before the pod handles messages again, in ms. */
 const SLICE_MS = 2;
-/** Number of queries that may run or wait. */
+/** Number of queries that may run at a time. */
 export const MAX_QUERIES = 16;
 
 /** Why a query gets no report. */
@@ -23,13 +23,16 @@ export interface TraceReportsParts extends CallEventsParts, CallSearchParts {
   readonly livePackets: LivePackets;
 }
 
-/** Answers the queries of `rehome trace`, one after the other and in slices of time. */
+/**
+ * Answers the queries of `rehome trace`. They take turns in slices of time, so a long search holds up no short one. A query
+ * rejects at its next turn once its `signal` is aborted.
+ */
 export class TraceReports {
   readonly #parts: TraceReportsParts;
   readonly #startedMs: number;
   #queries = 0;
-  /** Settles when the last query so far is done. */
-  #last: Promise<unknown> = Promise.resolve();
+  /** Resolves at the last turn that has been given out. */
+  #lastTurn: Promise<void> = Promise.resolve();
 
   constructor(parts: TraceReportsParts) {
     this.#parts = parts;
@@ -37,55 +40,56 @@ export class TraceReports {
   }
 
   /** GET /debug/trace */
-  async search(query: URLSearchParams): Promise<TraceSearchReport | QueryRefusal> {
+  async search(query: URLSearchParams, signal?: AbortSignal): Promise<TraceSearchReport | QueryRefusal> {
     const { mesh, recent, runtime } = this.#parts;
     const offsetMs = runtime.clock.offsetMs();
     const search = readTraceSearch(query, Math.round(runtime.wallMs() + offsetMs));
     if (typeof search === 'string') return { status: 400, problem: search };
     if (this.#queries >= MAX_QUERIES) return BUSY;
-    const matches = await this.#run(new CallSearch(this.#parts, search, offsetMs).run());
+    const matches = await this.#run(new CallSearch(this.#parts, search, offsetMs).run(), signal);
     const keptSinceMs = Math.max(this.#startedMs, recent.buffer.callsLostMs) + offsetMs;
     return { pod: mesh.pod, bufferBytes: recent.buffer.bytes, keptSinceMs, matches };
   }
 
   /** GET /debug/trace/events */
-  async events(query: URLSearchParams, isAdmin = false): Promise<TraceEventsReport | QueryRefusal> {
+  async events(
+    query: URLSearchParams,
+    isAdmin = false,
+    signal?: AbortSignal,
+  ): Promise<TraceEventsReport | QueryRefusal> {
     const fetch = readTraceFetch(query, isAdmin);
     if (typeof fetch === 'string') return { status: 400, problem: fetch };
     if (this.#queries >= MAX_QUERIES) return BUSY;
     const events = new CallEvents(this.#parts, fetch);
-    const report = await this.#run(events.run());
+    const report = await this.#run(events.run(), signal);
     const found = await this.#parts.livePackets.of(events.liveRecords);
     for (const [index, { outline }] of report.live.entries())
       Object.assign(outline?.audio ?? {}, found[index]);
     return report;
   }
 
-  async #run<T>(steps: Generator<undefined, T>): Promise<T> {
+  async #run<T>(steps: Generator<undefined, T>, signal: AbortSignal | undefined): Promise<T> {
+    const { monotonicMs } = this.#parts.runtime;
+    this.#parts.recent.flush();
     this.#queries++;
-    const result = this.#last.then(() => this.#inSlices(steps));
-    this.#last = result.catch(() => undefined);
     try {
-      return await result;
+      for (;;) {
+        await this.#nextTurn();
+        signal?.throwIfAborted();
+        const endMs = monotonicMs() + SLICE_MS;
+        do {
+          const step = steps.next();
+          if (step.done === true) return step.value;
+        } while (monotonicMs() < endMs);
+      }
     } finally {
       this.#queries--;
     }
   }
 
-  /**
-   * Runs the steps in time slices. It yields by `setImmediate`, since timers would make the search of a large buffer
-   * take longer than its client waits.
-   */
-  async #inSlices<T>(steps: Generator<undefined, T>): Promise<T> {
-    const { monotonicMs } = this.#parts.runtime;
-    this.#parts.recent.flush();
-    for (;;) {
-      await setImmediate();
-      const endMs = monotonicMs() + SLICE_MS;
-      do {
-        const step = steps.next();
-        if (step.done === true) return step.value;
-      } while (monotonicMs() < endMs);
-    }
+  /** There is one turn in each round of the event loop. Timers would make the search of a large buffer slow. */
+  #nextTurn(): Promise<void> {
+    this.#lastTurn = this.#lastTurn.then(() => setImmediate());
+    return this.#lastTurn;
   }
 }

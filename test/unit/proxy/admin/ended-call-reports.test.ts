@@ -72,3 +72,16 @@ test('the table of ended calls fits 120 columns, has each call once, and escapes
   expect(lines.filter((line) => /403 \\x1b\[2Jx+… +rejected$/.test(line))).toHaveLength(1);
   expect(Math.max(...lines.map(({ length }) => length))).toBe(120);
 });
+
+test.each(['plain@h', 'quo"te\\@h', 'grüße@h'])('the CDR with the Call-ID %s is found', async (callId) => {
+  end('one', { callId });
+  end('two', { callId: `${callId}.more` });
+  expect((await report(new URLSearchParams({ callId }).toString())).cdrs).toMatchObject([{ cdr: 'one' }]);
+});
+
+test('a search that nobody waits for is dropped', async () => {
+  end('one');
+  await expect(
+    reportEndedCalls('edge-0', recent, new URLSearchParams(), AbortSignal.abort()),
+  ).rejects.toThrow('aborted');
+});
