@@ -10,6 +10,7 @@ import { pause, until } from '../../workbench/until.ts';
 import { nightlyTest } from '../nightly.ts';
 import { Fleet } from './fleet.ts';
 import { testNetwork } from './network.ts';
+import { slowPod } from './slow-pod.ts';
 import { ladderOf, openUi, saved, search, ZONE, type UiPage } from './ui-page.ts';
 import { findChromium } from './web-page.ts';
 
@@ -24,6 +25,7 @@ const chromium = findChromium();
   let ui: UiPage;
   let page: Page;
   let traffic: NodeJS.Timeout;
+  let talkMs = 500;
   const calls: Promise<unknown>[] = [];
 
   const rows = () => page.locator('.results label');
@@ -103,7 +105,9 @@ const chromium = findChromium();
     });
     traffic = setInterval(() => {
       const call = fleet.ring(fleet.pod(2), { from: `<sip:+4961100${100_000 + calls.length}@callers.test>` });
-      calls.push(call.established.then(() => pause(500)).then(() => call.state === 'answered' && call.bye()));
+      calls.push(
+        call.established.then(() => pause(talkMs)).then(() => call.state === 'answered' && call.bye()),
+      );
     }, 100);
     for (const number of [BERLIN, HAMBURG]) await refused(`<sip:${number}@callers.test>`);
     ui = await openUi(chromium ?? '', ['--url', fleet.pod(0).url]);
@@ -175,6 +179,65 @@ const chromium = findChromium();
     expect([broken, await page.evaluate('document.documentElement.scrollWidth')]).toEqual([[], width]);
   });
 
+  test('in a narrow window, the state of the cluster and the search both begin on the first screen', async () => {
+    await page.setViewportSize({ width: 700, height: 800 });
+    await listAll();
+    await page.evaluate('scrollTo(0, 0)');
+    for (const part of [page.getByRole('region', { name: 'Targets' }), page.getByRole('search')])
+      expect((await part.boundingBox()).y).toBeLessThan(600);
+    await page.setViewportSize({ width: 1280, height: 800 });
+  });
+
+  test('rows that are held show the ends of their calls, although far more than a page of calls has begun since', async () => {
+    talkMs = 7_000;
+    await listAll();
+    await rows().nth(9).locator('.open').waitFor();
+    await rows().nth(3).click();
+    talkMs = 500;
+    await status('Newer calls wait');
+    await page.mouse.move(0, 0);
+    const callers = () => page.locator('.results label :nth-child(3)').allInnerTexts();
+    const before = await callers();
+    await until(
+      async () => (await rows().getByText('caller hung up').count()) === 25,
+      WITHIN_MS,
+      'all rows to end',
+    );
+    expect(await callers()).toEqual(before);
+    await page.locator('.outcome.ended').waitFor();
+  });
+
+  test('Enter opens the first row, and Back after the arrow keys leads to the search', async () => {
+    await search(page, '+4961100');
+    await status('Page 1 at');
+    await rows().first().getByRole('radio').focus();
+    await page.keyboard.press('Enter');
+    await ladderOf(page, await rows().first().locator('.party').first().innerText());
+    for (let press = 0; press < 3; press++) await page.keyboard.press('ArrowDown');
+    await page.goBack();
+    await page.locator('.ladder').waitFor({ state: 'detached' });
+    expect(await page.getByLabel('Search', { exact: true }).inputValue()).toBe('+4961100');
+  });
+
+  test('a pod that takes 6 s is asked once and waited for, blocks no ladder, and loses a search that is given up', async () => {
+    const slow = await slowPod(fleet.pod(0).url, 6_000, (path) => /cdrs.*party=/.test(path));
+    const { close, page: other } = await openUi(chromium ?? '', ['--url', slow.url]);
+    try {
+      await search(page, BERLIN);
+      await ladderOf(page, BERLIN);
+      await search(other, HAMBURG);
+      await until(() => slow.counts.begun === 1, WITHIN_MS, 'the first search');
+      await other.goto(other.url().split('#')[0] + new URL(page.url()).hash);
+      await ladderOf(other, BERLIN);
+      expect(await other.getByRole('status').innerText()).toBe('Asking the pods…');
+      await other.getByRole('status').getByText('1 result ').waitFor();
+      expect([slow.counts, await other.locator('.notice').count()]).toEqual([{ begun: 2, dropped: 1 }, 0]);
+    } finally {
+      await close();
+      slow.close();
+    }
+  });
+
   test('a search finds an INVITE whose challenge was not answered, by all that is known of it', async () => {
     await inviteOnce('+4989111222', 'new-address@carrier.test');
     const { address } = at(network, 77, 0);
@@ -214,13 +277,20 @@ const chromium = findChromium();
     }
     const time = (await rows().locator('time').innerText()).slice(-8);
     expect(await page.locator('.ladder > .dim').innerText()).toContain(time);
+    const began = await rows().locator('time').innerText();
+    await search(page, BERLIN, { Since: began, Until: time });
+    await status('1 result ');
     await search(page, BERLIN, { Since: inMinutes(-50), Until: inMinutes(-40) });
     await status('0 results');
   });
 
-  test('each of two rows with one Call-ID selects itself', async () => {
-    for (const cseq of [1, 2]) await inviteOnce('twice', 'twice@carrier.test', cseq, 78);
+  test('an open ladder gets a second attempt with its Call-ID, and each of the two rows selects itself', async () => {
+    await inviteOnce('twice', 'twice-ü@carrier.test', 1, 78);
     await search(page, 'twice');
+    await page.locator('.outcome.failed').waitFor();
+    await inviteOnce('twice', 'twice-ü@carrier.test', 2, 78);
+    await page.locator('.arrow.request b', { hasText: 'INVITE' }).nth(1).waitFor();
+    await page.mouse.move(0, 0);
     await status('2 results');
     for (const index of [0, 1, 0]) {
       await rows().nth(index).click();
@@ -249,11 +319,10 @@ const chromium = findChromium();
   );
 
   test('a saved file masks keys and PINs, as the page says', async () => {
-    const headers = ['X-Auth-Key', 'X-Access-Key', 'X-Auth', 'X-Conference-PIN'].map((name) => [
-      name,
-      'hush1234',
-    ]);
-    headers.push(['Call-Info', '<https://crm.test/?id=1&key=hush1234>']);
+    const headers = ['X-Auth-Key', 'X-Access-Key', 'X-Access-Code', 'X-Auth', 'X-Conference-PIN'].map(
+      (name) => [name, 'hush1234'],
+    );
+    headers.push(['X-Tenant', 'Bearer hush1234'], ['Call-Info', '<https://crm.test/?id=1&key=hush1234>']);
     await refused('<sip:secretive@callers.test>', 0, { headers });
     await search(page, 'secretive');
     await page.getByText('Saved files mask').waitFor();
@@ -302,7 +371,7 @@ const chromium = findChromium();
       await search(page, BERLIN);
       await ladderOf(page, BERLIN);
       // A pod that was asked in vain has the time of its wait in this line.
-      expect(failures.at(-1)).toMatch(/^edge-1 .*: no answer$/);
+      expect(failures.at(-1)).toBe('edge-1: no answer');
       expect(ui.errors).toEqual([]);
     } finally {
       fleet.pod(1).signal('SIGCONT');

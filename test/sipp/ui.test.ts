@@ -84,13 +84,17 @@ const chromium = findChromium();
 
   test('shows a kill -9, the calls at the other pods, and the end of the open call with all its messages', async () => {
     const { page } = ui;
+    // The page has to notice this while its tab is hidden.
+    await page.evaluate("Object.defineProperty(document, 'hidden', { value: true, configurable: true })");
     await fleet.pod(0).kill();
     await pod('edge-0').getByText('no answer', { exact: true }).waitFor();
     await page.getByText('edge · 2 of 3 pods ready · 3 calls').waitFor();
     expect(await page.getByRole('region', { name: 'Changes' }).innerText()).toContain('moved from edge-0 to');
+    await page.waitForFunction(() => document.title.startsWith('⚠'));
+    await page.evaluate('delete document.hidden');
     await fleet.allRehomed(calls);
     await calls[0].caller.bye();
-    const outcome = page.locator('.outcome:not(.open)');
+    const outcome = page.locator('.outcome:not(.open, .warn)');
     expect(await outcome.innerText()).toMatch(/^The caller (hung up|has sent a BYE)/);
     expect(await outcome.getAttribute('class')).toBe('outcome ended');
     expect(await page.locator('.ladder summary').first().innerText()).toMatch(/INVITE[^]*to edge-0/);

@@ -1,6 +1,7 @@
 import { UsageError } from '../../runtime/usage-error.ts';
 import type { CommandLine } from '../command-line.ts';
 import type { OptionSpec } from '../command-spec.ts';
+import { withoutApostrophe } from './calls-csv.ts';
 
 /** The options that select calls. */
 export const SELECTION_OPTIONS: Readonly<Record<string, OptionSpec>> = {
@@ -32,7 +33,9 @@ export function queryIn(line: CommandLine, options: readonly string[]): URLSearc
   const filterOf = (option: string): string =>
     option.replace(/-(.)/, (_, next: string) => next.toUpperCase());
   const given = options.filter((option) => line.has(option));
-  return new URLSearchParams(given.map((option): [string, string] => [filterOf(option), line.text(option)]));
+  return new URLSearchParams(
+    given.map((option): [string, string] => [filterOf(option), withoutApostrophe(line.text(option))]),
+  );
 }
 
 /** The calls that a command line selects, also by the `further` options of its command. */

@@ -47,6 +47,11 @@ function csv(header: readonly string[], rows: readonly Record<string, Value>[]):
   return BYTE_ORDER_MARK + lines.map((cells) => `${cells.join(',')}\r\n`).join('');
 }
 
+/** A text that may have been copied from a cell of the CSV, without the apostrophe that keeps it from being read as a number. */
+export function withoutApostrophe(text: string): string {
+  return text.replace(/^'(?=[-+=@\d.(])/, '');
+}
+
 type Value = string | number | boolean | readonly string[] | undefined;
 
 /**

@@ -1,10 +1,10 @@
 import { sortedBy } from '../../common/order.ts';
 import { SECOND_MS } from '../../common/time-units.ts';
 import type { Cdr } from '../../schema/reports/cdr.ts';
-import { diagnosisText, spoilsCall } from '../../schema/reports/diagnoses.ts';
 import type { CdrsReport } from '../../schema/reports/pod-report.ts';
 import { countText, durationText, localTimeText } from '../output/list-text.ts';
 import { tableOf, TERMINAL_COLUMNS, withNotes, type Columns } from '../output/table.ts';
+import { endOf, judgeEnded, notesOf, reasonIn } from './call-judgement.ts';
 
 const COLUMNS: Columns<Cdr> = {
   BEGAN: ({ start }) => localTimeText(new Date(start), new Date()),
@@ -49,17 +49,6 @@ export function newestCdrs(reports: readonly CdrsReport[]): Cdr[] {
   return sortedBy(new Map(all.map((cdr) => [cdr.cdr, cdr])).values(), ({ start }) => [Date.parse(start)]);
 }
 
-/** The text of the Reason header that has ended a call, or else its value; '' for a normal clearing. */
-export function reasonIn({ reason }: Cdr): string {
-  if (/^Q\.850 *; *cause=16(?: *; *text="normal[^"]*")?$/i.test(reason)) return '';
-  return /text="([^"]*)"/.exec(reason)?.[1] ?? reason;
-}
-
-/** What was wrong with an answered call; '' for nothing. */
-export function faultIn({ diagnosis, suspect }: Cdr): string {
-  return spoilsCall(diagnosis) ? diagnosisText(diagnosis, suspect) : '';
-}
-
 /** The time from answer to end, with `~` if the end is a guess. */
 export function talkOf({ answer, durationMs, endGuessed }: Cdr): string {
   return answer === '' ? '' : (endGuessed ? '~' : '') + durationText(Math.round(durationMs / SECOND_MS));
@@ -68,7 +57,9 @@ export function talkOf({ answer, durationMs, endGuessed }: Cdr): string {
 /** A table of ended calls that fits a terminal. */
 export function endedCallsText(reports: readonly CdrsReport[]): string {
   const calls = newestCdrs(reports);
-  const notes = calls.map((cdr) => [reasonIn(cdr), faultIn(cdr)].map((note) => note && `^ ${note}`));
+  const notes = calls.map((cdr) =>
+    [reasonIn(cdr), ...notesOf(judgeEnded(cdr).findings)].map((note) => note && `^ ${note}`),
+  );
   return withNotes(tableOf(calls, columnsFor(calls), TERMINAL_COLUMNS), notes) + countsText(reports);
 }
 
@@ -86,12 +77,6 @@ function countsText(reports: readonly CdrsReport[]): string {
     return `${count}; complete since ${localTimeText(new Date(report.keptSince), new Date())}${older}\n`;
   });
   return lines.join('');
-}
-
-/** Who or what has ended a call, in a few words. */
-export function endOf({ cause, endedBy, rule }: Cdr): string {
-  if (rule) return `${cause}: ${rule}`;
-  return cause === 'bye' ? `${endedBy} hung up` : cause;
 }
 
 /** The user or number in a header value, or else its host. */

@@ -1,5 +1,7 @@
 import { fnv1a } from '../../common/fnv.ts';
 import { podNameOf } from '../../schema/base/member-id.ts';
+import type { Cdr } from '../../schema/reports/cdr.ts';
+import type { DialogReport } from '../../schema/reports/pod-report.ts';
 import type {
   CallOutline,
   TracedDecision,
@@ -37,6 +39,10 @@ export interface CallStory {
   readonly nowMs: number;
   /** Whether a pod has left out old events. */
   readonly isShortened: boolean;
+  /** The last attempt as its pod lists it, while it is live. */
+  readonly dialog?: DialogReport;
+  /** The CDR of the last attempt. */
+  readonly cdr?: Cdr;
 }
 
 /** The story of each call in the reports. Several reports of one pod may overlap. */

@@ -3,24 +3,25 @@ import type { Transport } from '../../common/transport.ts';
 import type { Cdr } from '../../schema/reports/cdr.ts';
 import { diagnosisText } from '../../schema/reports/diagnoses.ts';
 import type { CallOutline, LegOutline } from '../../schema/reports/trace-report.ts';
-import { endOf, faultIn, talkOf } from '../calls/ended-calls-text.ts';
+import { endOf } from '../calls/call-judgement.ts';
+import { talkOf } from '../calls/ended-calls-text.ts';
 import { messagesOf, type CallStory, type DecisionStep, type OutlinedStep } from './call-story.ts';
 import { hostPortOf } from './ladder-columns.ts';
+import { LastAttempt } from './last-attempt.ts';
 
 /** What a CDR tells of a call, added to the messages that are left of it. */
 export function storyOfCdr(cdr: Cdr, left: CallStory | undefined): CallStory {
   const atMs = Date.parse(cdr.end);
   const callIds = [...(left?.callIds ?? [asBytes(cdr.callId)])];
   const known = left?.outlined?.outline;
+  const ended = left && cdr.answer !== '' ? new LastAttempt(left).decision('ended') : undefined;
   const outlined: OutlinedStep = {
     kind: 'decision',
     code: 'ended',
     pod: cdr.pods.at(-1) ?? '',
     atMs,
     callIds,
-    text:
-      left?.steps.findLast((step) => step.kind === 'decision' && step.code === 'ended' && cdr.answer !== '')
-        ?.text ?? asBytes(textOf(cdr)),
+    text: ended?.text ?? asBytes(textOf(cdr)),
     outline: { ...outlineOf(cdr, left), ...known, audio: cdr, talkMs: cdr.durationMs, status: cdr.status },
   };
   return {
@@ -28,6 +29,7 @@ export function storyOfCdr(cdr: Cdr, left: CallStory | undefined): CallStory {
     isShortened: false,
     ...left,
     callIds,
+    cdr,
     outlined,
     steps: [...(left?.steps ?? []), ...diagnosisSteps(cdr, left, outlined), outlined],
   };
@@ -90,7 +92,6 @@ function textOf(cdr: Cdr): string {
     answer === '' ? `${endOf(cdr)}; the caller got ${statusLine}` : `${endOf(cdr)} after ${talkOf(cdr)}`,
     answer === '' && calleeStatusLine && `the callee said ${calleeStatusLine}`,
     reason && `Reason: ${reason}`,
-    faultIn(cdr),
     chosenBy && `routed by ${chosenBy}`,
   ];
   return `from its CDR: ${facts.filter(Boolean).join('; ')}`;

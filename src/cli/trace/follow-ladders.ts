@@ -1,4 +1,4 @@
-import type { Ladder } from '../../schema/reports/ladder.ts';
+import { toneOf, type Ladder } from '../../schema/reports/ladder.ts';
 
 /** Number of calls that are remembered, so that none is shown twice. */
 const MAX_CALLS = 10_000;
@@ -43,5 +43,5 @@ export class FollowedLadders {
 /** A text that changes when a ladder is worth showing again. Keep-alives and retransmissions do not change it. */
 function versionOf({ outcome, rows }: Ladder): string {
   const last = rows.findLast((row) => row.kind === 'message' && !row.cseq.endsWith('OPTIONS'));
-  return `${outcome.state} ${String(last?.atMs)}`;
+  return `${outcome.state} ${toneOf(outcome)} ${String(last?.atMs)}`;
 }

@@ -1,13 +1,21 @@
-import { diagnosisIn, spoilsCall } from '../../schema/reports/diagnoses.ts';
+import { diagnosisIn } from '../../schema/reports/diagnoses.ts';
 import type { LadderOutcome } from '../../schema/reports/ladder.ts';
 import { podNameOf } from '../../schema/base/member-id.ts';
-import { audioFault } from '../../schema/reports/packets.ts';
-import type { CallOutline } from '../../schema/reports/trace-report.ts';
+import type { DialogReport } from '../../schema/reports/pod-report.ts';
+import {
+  ackFault,
+  diagnosisFindings,
+  judgeEnded,
+  judgeLive,
+  verdictOf,
+  type Finding,
+  type Judgement,
+} from '../calls/call-judgement.ts';
 import { messagesOf, outlinedIn, type CallStory, type MessageStep } from './call-story.ts';
 import { shown } from './decoded.ts';
-import { hintsOn } from './hints.ts';
 import { hostPortOf, type LadderColumns } from './ladder-columns.ts';
 import { LastAttempt } from './last-attempt.ts';
+import { mediaHints } from './media-hints.ts';
 import { labelOf } from './message-rows.ts';
 import { ackProblem } from './missing-acks.ts';
 import { refusalText } from './refusal-text.ts';
@@ -15,20 +23,16 @@ import { refusalText } from './refusal-text.ts';
 /** A request without a response counts as failed after this time, in ms (RFC 3261 §17.1.2.2). */
 const TIMEOUT_MS = 32_000;
 
-function ofLiveCall(pod: string, { audio, talkMs = 0 }: Partial<CallOutline> = {}): LadderOutcome {
-  const { calleePackets, callerPackets } = audio ?? {};
-  const text = `the call is up on ${pod}`;
-  if (callerPackets === undefined || calleePackets === undefined) return { state: 'open', text };
-  const counts = `its relay has got ${callerPackets} packets from the caller and ${calleePackets} from the callee`;
-  const fault = audioFault({ callerPackets, calleePackets }, talkMs);
-  return {
-    state: 'open',
-    text: [text, fault, counts].filter(Boolean).join('; '),
-    ...(fault !== '' && { hasFault: true }),
-  };
-}
+/** What the messages and decisions tell. The state counts only if there is neither a live call nor a CDR. */
+type Told = Pick<LadderOutcome, 'state' | 'text'>;
 
-/** Finds the last line of a ladder. */
+const UNKNOWN: Finding = {
+  level: 'doubt',
+  brief: '',
+  text: 'no pod that could be asked has the call or its CDR',
+};
+
+/** Finds the last line of a ladder: the judgement of its call, with the details that only messages have. */
 export class Outcome {
   /** The status of the final response to the initial request; 0 if there is none. */
   readonly status: number;
@@ -45,24 +49,51 @@ export class Outcome {
     this.#columns = columns;
     this.#isComplete = isComplete;
     this.#attempt = new LastAttempt(story);
-    this.#final = this.#attempt.final(this.#attempt.request?.direction === 'sent' ? 'received' : 'sent');
-    const { isAnswered, status = isAnswered ? 200 : 0 } =
-      this.#attempt.decision('takeover', 'ended', 'live')?.outline ?? {};
-    this.status = this.#final?.sip?.status ?? status;
+    this.#final = this.#attempt.response;
+    this.status = this.#attempt.status;
   }
 
   of(method: string): LadderOutcome {
-    const { text, ...verdict } = this.#find(method);
-    const diagnosis = method === 'INVITE' ? this.#diagnosis() : undefined;
-    const hints = hintsOn(this.#story, this.#columns, diagnosis);
-    const sentence = text.charAt(0).toUpperCase() + text.slice(1);
+    const { cdr, dialog } = this.#story;
+    const told = dialog ? this.#ofLiveCall(dialog) : this.#find(method);
+    const isAnswered = method === 'INVITE' && this.status >= 200 && this.status < 300;
+    const ack = isAnswered ? ackProblem(this.#story, this.#columns, this.#isComplete) : undefined;
+    const { findings, verdict } =
+      (dialog && judgeLive(dialog)) ?? (cdr && judgeEnded(cdr)) ?? this.#judgeMessages(method, told, ack);
+    const said = findings.filter(({ level }) => level === 'fault' || level === 'doubt');
+    const text = [
+      ...new Set(said.filter(({ isAboutAck }) => isAboutAck).map((finding) => ack ?? finding.text)),
+      told.text,
+      ...said.filter(({ isAboutAck }) => !isAboutAck).map((finding) => finding.text),
+      ...packetsText(dialog),
+    ].join('; ');
     return {
       ...verdict,
-      text: shown(`${sentence}.${this.#takeoverText()}`),
-      ...(verdict.state === 'ended' && spoilsCall(diagnosis ?? '') && { hasFault: true }),
-      ...(diagnosis !== undefined && { diagnosis }),
-      ...(hints.length > 0 && { hints }),
+      text: shown(`${text.charAt(0).toUpperCase()}${text.slice(1)}.${this.#takeoverText()}`),
     };
+  }
+
+  /** The judgement of what is no live call and has no CDR, such as a registration, or a call whose CDR was lost with its pod. */
+  #judgeMessages(method: string, { state }: Told, ack: string | undefined): Omit<Judgement, 'summary'> {
+    const diagnosis = (method === 'INVITE' ? this.#diagnosis() : undefined) ?? 'normal';
+    const isLost =
+      method === 'INVITE' && state === 'open' && this.status > 0 && !this.#attempt.decision('live');
+    const findings = [
+      ...(ack === undefined ? [] : [ackFault('', ack)]),
+      ...(isLost ? [UNKNOWN] : []),
+      ...mediaHints(this.#story, this.#columns),
+      ...diagnosisFindings(diagnosis, '', this.status >= 300),
+    ];
+    return { findings, verdict: verdictOf(state, findings, diagnosis) };
+  }
+
+  #ofLiveCall({ owner, state }: DialogReport): Told {
+    const pod = podNameOf(owner) || (this.#attempt.decision('live')?.pod ?? '');
+    const text =
+      state === 'early'
+        ? this.#withSilence(`the call is not answered yet on ${pod}`)
+        : `the call is up on ${pod}`;
+    return { state: 'open', text };
   }
 
   /** The diagnosis of the call. One that a pod has refused at once has no such decision, and gets `refused`. */
@@ -83,45 +114,36 @@ export class Outcome {
     return ` Pod ${takeover.pod} took it over from ${podNameOf(former)}${why}.`;
   }
 
-  #find(method: string): LadderOutcome {
+  #find(method: string): Told {
     if (this.#final && this.status >= 300) return this.#ofFailure(this.#final);
     const ended = this.#attempt.decision('ended');
     if (ended && this.status >= 300)
       return { state: this.status === 487 ? 'ended' : 'failed', text: ended.text };
     if (this.status === 0) return this.#withoutResponse();
-    return method === 'INVITE' ? this.#ofAnsweredCall() : this.#ofAcceptedRequest(method);
+    return method === 'INVITE' ? this.#endOfCall() : this.#ofAcceptedRequest(method);
   }
 
-  #ofAnsweredCall(): LadderOutcome {
-    const problem = ackProblem(this.#story, this.#columns, this.#isComplete);
-    const end = this.#endOfCall();
-    const { state, text } = end;
-    if (problem === undefined) return end;
-    return {
-      ...(state === 'open' ? { state, hasFault: true } : { state: 'failed' }),
-      text: `${problem}; ${text}`,
-    };
-  }
-
-  #endOfCall(): LadderOutcome {
+  #endOfCall(): Told {
     const ended = this.#attempt.decision('ended');
     if (ended) return { state: ended.outline?.isHungUp === false ? 'failed' : 'ended', text: ended.text };
     const live = this.#attempt.decision('live');
     const bye = messagesOf(this.#attempt.steps).find(({ sip }) => sip?.method === 'BYE');
     if (bye?.direction === 'received')
       return { state: live ? 'open' : 'ended', text: `the ${this.#columns.sideOf(bye)} has sent a BYE` };
-    if (live) return ofLiveCall(live.pod, live.outline);
-    return { state: 'open', text: 'the call was answered, but no pod that could be asked has it or its end' };
+    return {
+      state: 'open',
+      text: live ? `the call was answered, and is on ${live.pod}` : 'the call was answered',
+    };
   }
 
-  #ofAcceptedRequest(method: string): LadderOutcome {
+  #ofAcceptedRequest(method: string): Told {
     const received = this.#attempt.final('received');
     const by = received ? this.#nameOf(received) : `pod ${this.#final?.pod ?? ''}`;
     const label = this.#final ? ` with ${labelOf(this.#final)}` : '';
     return { state: 'ended', text: `${by} accepted the ${method}${label}` };
   }
 
-  #ofFailure(final: MessageStep): LadderOutcome {
+  #ofFailure(final: MessageStep): Told {
     const ended = this.#attempt.decision('ended');
     if (this.status === 487 && ended) return { state: 'ended', text: this.#withSilence(ended.text) };
     const { isPassedOn, text } = this.#causeOfFailure();
@@ -141,7 +163,7 @@ export class Outcome {
     return { text: `${this.#nameOf(received)} ${refusal}`, isPassedOn: received.sip.status === this.status };
   }
 
-  #withoutResponse(): LadderOutcome {
+  #withoutResponse(): Told {
     const attempt = this.#attempt;
     const live = attempt.decision('live');
     if (live)
@@ -174,4 +196,10 @@ export class Outcome {
     const target = (this.#attempt.requestOf(message) ?? message).target;
     return `${target === '' ? 'the callee' : `target ${target}`} at ${hostPortOf(message.remote)} (${message.transport})`;
   }
+}
+
+function packetsText(dialog: DialogReport | undefined): string[] {
+  if (dialog?.state !== 'confirmed' || !dialog.packets) return [];
+  const { calleePackets, callerPackets } = dialog.packets;
+  return [`its relay has got ${callerPackets} packets from the caller and ${calleePackets} from the callee`];
 }

@@ -31,6 +31,18 @@ export class LastAttempt {
     return this.#requests.findLast(({ direction }) => direction === 'sent');
   }
 
+  /** The response that counts: what the caller has got. */
+  get response(): MessageStep | undefined {
+    return this.final(this.request?.direction === 'sent' ? 'received' : 'sent');
+  }
+
+  /** The status of the final response to the initial request; 0 if there is none. */
+  get status(): number {
+    const { isAnswered, status = isAnswered ? 200 : 0 } =
+      this.decision('takeover', 'ended', 'live')?.outline ?? {};
+    return this.response?.sip?.status ?? status;
+  }
+
   /** The last final response that a pod has sent to the caller, or received from a server. */
   final(direction: MessageStep['direction']): MessageStep | undefined {
     return messagesOf(this.steps).findLast(

@@ -1,3 +1,4 @@
+import type { CallTone } from '../../schema/reports/ladder.ts';
 import type { ClusterNote, ClusterProblem } from '../../schema/reports/listed-problem.ts';
 import type { PeerSummary } from '../status/peer-summaries.ts';
 import type { SiteSummary } from '../status/site-summaries.ts';
@@ -69,7 +70,9 @@ export interface CallRow {
   duration: string;
   /** The state of the call, or why it has ended. */
   result: string;
-  tone: 'open' | 'ended' | 'failed' | 'warn';
+  tone: CallTone;
+  /** Present if the search has found it only in the messages of the pods. */
+  isTraced?: true;
   /** Whether the row will stay as it is. */
   isFinal: boolean;
 }
@@ -81,9 +84,24 @@ export interface CallList {
   /** One line for each pod whose calls are missing. */
   failures: string[];
   atMs: number;
+  /** The pods that have answered in full. The next question names them with this time, and they then look only for news. */
+  answered: string[];
 }
 
 export const ROWS_PER_PAGE = 25;
+
+/** Negative if `one` stands above `other` in the list. No two rows are equal, so that each is on exactly one page. */
+export function compareRows(
+  one: Pick<CallRow, 'id' | 'startMs'>,
+  other: Pick<CallRow, 'id' | 'startMs'>,
+): number {
+  return other.startMs - one.startMs || Number(one.id > other.id) - Number(one.id < other.id);
+}
+
+/** The rows in the order of the list. Of several with one id, the last counts. */
+export function newestFirst(rows: readonly CallRow[]): CallRow[] {
+  return [...new Map(rows.map((row) => [row.id, row])).values()].sort(compareRows);
+}
 
 /** The state of a site as people read it. */
 export function siteStateText(state: SiteSummary['state']): string {

@@ -1,8 +1,10 @@
 import { sharedWork } from '../../runtime/shared-work.ts';
+import { podNameOf } from '../../schema/base/member-id.ts';
 import type { ClusterProblem } from '../../schema/reports/listed-problem.ts';
 import type { PodDetails } from '../../schema/reports/pod-report.ts';
 import { askPods, type PodSource } from '../pods/ask-pods.ts';
 import { nameOfSource, type ClusterSource } from '../pods/find-pods.ts';
+import { patientPod } from '../pods/patient-pods.ts';
 import type { ClusterView } from './answers.ts';
 import { clusterView } from './cluster-view.ts';
 import { Polled } from './polled.ts';
@@ -11,6 +13,11 @@ import { Polled } from './polled.ts';
 const LOOK_PAUSE_MS = 250;
 /** For this long, a look tells searches which pods there are, and which of them are down. */
 const LOOK_VALID_MS = 3000;
+
+/** A pod in one search. Once it has failed, or if it is known to be down, each further question fails at once. */
+export interface SearchedPod extends PodSource {
+  readonly hasFailed: boolean;
+}
 
 /** Follows the state of the pods. Neither a pod nor an API server that hangs holds up the news of the others. */
 export class ClusterWatch {
@@ -30,15 +37,24 @@ export class ClusterWatch {
     this.#list = new Polled(nowMs);
   }
 
-  /** The pods that may have calls. A question to one that is known to be down fails at once. */
-  async proxies(): Promise<PodSource[]> {
+  /** The names of the targets that the pods have reported. */
+  get targets(): string[] {
+    return [...new Set(this.#reports.flatMap(({ targets }) => targets.map(({ target }) => target)))];
+  }
+
+  /** The pods that may have calls, for one search, which `signal` ends. */
+  async proxies(signal?: AbortSignal): Promise<SearchedPod[]> {
     if (this.#nowMs() - this.#lookedMs > LOOK_VALID_MS) await this.look();
     return this.#pods
       .filter(({ source }) => source.isWitness !== true)
-      .map(({ source, report }) => ({
-        ...source,
-        read: (path) => (report.problem === '' ? source.read(path) : Promise.reject(new Error('no answer'))),
-      }));
+      .map(({ source, report }) => {
+        const name = report.value ? podNameOf(report.value.pod) : nameOfSource(source, this.#reports);
+        return searchedPod({ ...patientPod(source, signal), name }, report.problem !== '');
+      });
+  }
+
+  get #reports(): PodDetails[] {
+    return this.#pods.flatMap(({ report }) => report.value ?? []);
   }
 
   async #look(): Promise<ClusterView> {
@@ -53,10 +69,9 @@ export class ClusterWatch {
     await Promise.all(pods.map(({ source, report }) => report.refresh(() => statusOf(source))));
     this.#pods = pods;
     this.#lookedMs = this.#nowMs();
-    const known = pods.flatMap(({ report }) => report.value ?? []);
     return clusterView(
       pods.map(({ source, report }) => ({
-        name: nameOfSource(source, known),
+        name: nameOfSource(source, this.#reports),
         isWitness: source.isWitness === true,
         last: report.value,
         problem: report.problem,
@@ -65,6 +80,23 @@ export class ClusterWatch {
       this.#problems.value ?? [],
     );
   }
+}
+
+function searchedPod(pod: PodSource, isDown: boolean): SearchedPod {
+  let failure = isDown ? new Error('no answer') : undefined;
+  return {
+    ...pod,
+    get hasFailed() {
+      return failure !== undefined;
+    },
+    read: async (path) => {
+      if (failure) throw failure;
+      return pod.read(path).catch((error: unknown) => {
+        failure ??= error as Error;
+        throw failure;
+      });
+    },
+  };
 }
 
 async function statusOf(pod: PodSource): Promise<PodDetails> {

@@ -1,13 +1,15 @@
 import { BoundedMap } from '../../common/bounded-map.ts';
 import { readTraceSearch } from '../../proxy/admin/trace/trace-query.ts';
 import { UsageError } from '../../runtime/usage-error.ts';
+import type { PodSource } from '../pods/ask-pods.ts';
 import type { ClusterSource } from '../pods/find-pods.ts';
 import { findLadders } from '../trace/find-ladders.ts';
+import type { CallList } from './answers.ts';
 import { listCalls } from './call-list.ts';
 import { ClusterWatch } from './cluster-watch.ts';
 import { compiled } from './compiled.ts';
-import { KeptEvents } from './kept-events.ts';
-import type { Content, Resources } from './ui-server.ts';
+import { KeptCall } from './kept-call.ts';
+import type { Content, Resource, Resources } from './ui-server.ts';
 
 /** The number of opened calls whose messages outlive their pods. */
 const MAX_KEPT_CALLS = 20;
@@ -38,22 +40,16 @@ export async function uiResources(source: ClusterSource): Promise<Resources> {
     compiled('ladder.css'),
   ]);
   const watch = new ClusterWatch(source, () => performance.now());
-  const keptCalls = new BoundedMap<string, KeptEvents>({ count: MAX_KEPT_CALLS });
-  const ladders = async (query: URLSearchParams): Promise<Content> => {
+  const keptCalls = new BoundedMap<string, KeptCall>({ count: MAX_KEPT_CALLS });
+  const ladders: Resource = async (query, signal) => {
     checkFilters(query, ['callId']);
     const callId = query.get('callId') ?? '';
-    const kept = keptCalls.get(callId) ?? new KeptEvents();
-    keptCalls.set(callId, kept);
+    const memory = keptCalls.get(callId) ?? new KeptCall();
+    keptCalls.set(callId, memory);
     const search = new URLSearchParams({ callId, limit: '1' });
-    return json(await findLadders(await watch.proxies(), search, { complete: kept.complete.bind(kept) }));
+    return json(await findLadders(await watch.proxies(signal), search, { memory }));
   };
-  const calls = async (query: URLSearchParams): Promise<Content> => {
-    const knownMs = Number(query.get('known')) || 0;
-    query.delete('known');
-    checkFilters(query, ['party', 'status', 'since', 'until', 'method']);
-    return json(await listCalls(await watch.proxies(), query, knownMs));
-  };
-  return new Map<string, (query: URLSearchParams) => Content | Promise<Content>>([
+  return new Map<string, Resource>([
     ['', () => text('text/html', INDEX)],
     ['icon.svg', () => text('image/svg+xml', ICON)],
     ['ladder.css', () => text('text/css', ladderStyle)],
@@ -61,14 +57,28 @@ export async function uiResources(source: ClusterSource): Promise<Resources> {
     ['page.js', () => text('text/javascript', script)],
     ['cluster', async () => json(await watch.look())],
     ['ladders', ladders],
-    ['calls', calls],
+    ['calls', async (query, signal) => json(await callsOf(watch, query, signal))],
   ]);
+}
+
+/** Answers a search. Each `known` in it is a time and the name of a pod whose calls the page has up to then. */
+async function callsOf(watch: ClusterWatch, query: URLSearchParams, signal: AbortSignal): Promise<CallList> {
+  const known = query.getAll('known');
+  query.delete('known');
+  checkFilters(query, ['party', 'status', 'since', 'until', 'oldest', 'method']);
+  const pods = await watch.proxies(signal);
+  const timeOf = ({ name }: PodSource): number =>
+    parseInt(known.find((each) => each.endsWith(` ${name}`)) ?? '') || 0;
+  const knownMs = Math.min(Date.now(), ...pods.filter(({ hasFailed }) => !hasFailed).map(timeOf));
+  const list = await listCalls(pods, query, { knownMs, targets: watch.targets });
+  return { ...list, answered: pods.filter(({ hasFailed }) => !hasFailed).map(({ name }) => name) };
 }
 
 /** Throws UsageError for a filter that is wrong or not allowed. `secrets` is never allowed, so the page cannot unmask them. */
 function checkFilters(query: URLSearchParams, allowed: readonly string[]): void {
   const unknown = [...query.keys()].find((key) => !allowed.includes(key));
-  const search = unknown === undefined ? readTraceSearch(query, Date.now()) : `no such filter: ${unknown}`;
+  const ofTrace = new URLSearchParams([...query].filter(([key]) => key !== 'oldest'));
+  const search = unknown === undefined ? readTraceSearch(ofTrace, Date.now()) : `no such filter: ${unknown}`;
   if (typeof search === 'string') throw new UsageError(search);
 }
 

@@ -42,8 +42,11 @@ export interface Content {
   body: string;
 }
 
-/** What the server offers, by the path below its secret. A resource rejects a wrong query with UsageError. */
-export type Resources = ReadonlyMap<string, (query: URLSearchParams) => Content | Promise<Content>>;
+/** Answers a query, and rejects a wrong one with UsageError. `signal` is aborted when the page no longer waits. */
+export type Resource = (query: URLSearchParams, signal: AbortSignal) => Content | Promise<Content>;
+
+/** What the server offers, by the path below its secret. */
+export type Resources = ReadonlyMap<string, Resource>;
 
 interface Reply extends Content {
   status: number;
@@ -59,7 +62,11 @@ export class UiServer {
   constructor(resources: Resources) {
     this.#resources = resources;
     this.#server = openHttpServer((request, response) => {
-      void this.#reply(request).then(({ status, type, body }) => {
+      const closed = new AbortController();
+      response.once('close', () => {
+        closed.abort();
+      });
+      void this.#reply(request, closed.signal).then(({ status, type, body }) => {
         response.writeHead(status, { ...HEADERS, Allow: 'GET', 'Content-Type': type }).end(body);
       });
     });
@@ -76,7 +83,7 @@ export class UiServer {
     return endServer(this.#server);
   }
 
-  async #reply(request: IncomingMessage): Promise<Reply> {
+  async #reply(request: IncomingMessage, signal: AbortSignal): Promise<Reply> {
     if (!isFromOwnPage(request)) return refusal(403, 'other sites may not read this page');
     if (request.method !== 'GET') return refusal(405, 'this page is read-only');
     const { pathname, searchParams } = new URL(`http://${ADDRESS}/${request.url?.slice(1) ?? ''}`);
@@ -88,7 +95,7 @@ export class UiServer {
     if (this.#openRequests >= MAX_OPEN_REQUESTS) return refusal(429, 'too many requests wait for pods');
     this.#openRequests += 1;
     try {
-      return { ...(await resource(searchParams)), status: 200 };
+      return { ...(await resource(searchParams, signal)), status: 200 };
     } catch (error) {
       return refusal(error instanceof UsageError ? 400 : 502, failureText(error));
     } finally {

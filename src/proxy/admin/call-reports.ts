@@ -24,6 +24,7 @@ import type { Call } from '../calls/call.ts';
 import type { Calls } from '../calls/call-table.ts';
 import { unmaskedTextOf } from '../cdr/cdr-text.ts';
 import { audioOf } from '../cdr/cdr.ts';
+import { isAckLost } from '../cdr/diagnosis/answered-call.ts';
 import { ageSeconds, factsOf, isHome, matches, relayOf, type DialogFilter } from '../calls/dialog-filter.ts';
 import type { EndedConnections } from '../cluster/flows/ended-connections.ts';
 import type { MeshView } from '../cluster/mesh-view.ts';
@@ -153,6 +154,7 @@ function reportDialog(
     ageSeconds: ageSeconds(record, nowMs),
     startMs: Math.floor(record.createdMs + runtime.clock.offsetMs()),
     lacksAck: lacksAck(record, nowMs) || undefined,
+    losesAck: isAckLost(call.signs, nowMs - record.answeredMs) || undefined,
     ...audioOf(record, {}),
     relay: relayOf(record),
     target: record.target,

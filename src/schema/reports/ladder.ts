@@ -64,18 +64,32 @@ export interface LadderGap {
 /** A line of a ladder. */
 export type LadderRow = LadderMessage | LadderDecision | LadderGap;
 
-/** The last line of a ladder. */
-export interface LadderOutcome {
+/** How a call or request stands, or how it went. */
+export interface CallVerdict {
   /** `open`: the call rings or is up, or the request still waits. */
   state: 'open' | 'ended' | 'failed';
-  /** Who ended the call and why, or what is missing. */
-  text: string;
   /** Present if the call is open or an endpoint has hung up, but it has a fault. */
   hasFault?: true;
+  /** Present while an endpoint has yet to follow the call to another pod, or while no pod tells the state of the call. */
+  hasDoubt?: true;
   /** The diagnosis, as in the CDR; absent if the call is open or was normal. */
   diagnosis?: string;
   /** What may be wrong although no message says so; absent if nothing is. */
   hints?: string[];
+}
+
+/** The last line of a ladder. */
+export interface LadderOutcome extends CallVerdict {
+  /** Who ended the call and why, or what is missing. */
+  text: string;
+}
+
+/** The colours of calls: green, grey, red and yellow. */
+export type CallTone = 'open' | 'ended' | 'failed' | 'warn';
+
+export function toneOf({ hasDoubt, hasFault, hints, state }: CallVerdict): CallTone {
+  if (hasFault || state === 'failed') return 'failed';
+  return hasDoubt || hints ? 'warn' : state;
 }
 
 /** One call, registration or other request across all pods. Its strings come from the network: escape them for display. */

@@ -9,21 +9,35 @@ export async function ask<T>(path: string, signal: AbortSignal | null = null): P
   return (await response.json()) as T;
 }
 
+/** The pause between two questions about calls, in ms. It is longer after a slow answer, so that a busy pod gets a rest. */
+const SEARCH_PAUSE_MS = { least: 2000, most: 10_000 };
+
 export function pause(ms: number): Promise<void> {
   return new Promise((resolve) => setTimeout(resolve, ms));
 }
 
-/** Runs `work` again and again, with a pause after each run, while the page is visible. Returns a function that ends this. */
-export function repeat(work: (signal: AbortSignal) => Promise<void>, pauseMs: number): () => void {
+type Work = (signal: AbortSignal) => Promise<void>;
+
+/** Runs `work` again and again, with a pause after each run that may depend on its duration. Returns a function that ends this. */
+export function repeat(work: Work, pauseAfter: (tookMs: number) => number): () => void {
   const ending = new AbortController();
   const run = async (): Promise<void> => {
     while (!ending.signal.aborted) {
-      if (!document.hidden) await work(ending.signal);
-      await pause(pauseMs);
+      const beganMs = performance.now();
+      await work(ending.signal);
+      await pause(pauseAfter(performance.now() - beganMs));
     }
   };
   void run();
   return () => {
     ending.abort();
   };
+}
+
+/** Repeats a question that makes the pods search, while the page is visible. */
+export function repeatSearch(work: Work): () => void {
+  return repeat(
+    (signal) => (document.hidden ? Promise.resolve() : work(signal)),
+    (tookMs) => Math.min(SEARCH_PAUSE_MS.most, Math.max(SEARCH_PAUSE_MS.least, tookMs)),
+  );
 }

@@ -1,15 +1,14 @@
 import { h, type ComponentChild } from 'preact';
 import { useEffect, useState } from 'preact/hooks';
 import type { Ladder } from '../../../schema/reports/ladder.ts';
-import { ask, pause, repeat } from './ask.ts';
+import type { CallRow } from '../answers.ts';
+import { ask, pause, repeatSearch } from './ask.ts';
 import { LadderView, LEGEND } from './ladder-view.ts';
 import { saveAsHtml, saveAsPcap } from './save.ts';
 import { localTime, reasonOf } from './wording.ts';
 
-/** Pause between two questions about a call, while it is open. */
-const FOLLOW_PAUSE_MS = 2000;
-/** The pause while no pod knows the call. It is longer, because each question makes the pods read all their CDRs. */
-const UNKNOWN_PAUSE_MS = 8000;
+/** How long a row has to be selected before its ladder is asked for, in ms. The arrow keys pass rows faster. */
+const DWELL_MS = 120;
 
 const SHARING =
   'Saved files mask passwords, keys, PINs and keyed digits, but show numbers, names and addresses. The link has the secret of this page: whoever can open it sees all calls. To share one call, save it.';
@@ -20,12 +19,22 @@ interface Found {
   failures: string[];
 }
 
-/** Settles with the last question. The command goes on with a question that the page has given up, so each waits for the last. */
-let lastQuestion: Promise<unknown> = Promise.resolve();
+/** What the page knows of an open call. */
+interface Followed extends Found {
+  note: string;
+  /** Whether the last question has not confirmed the ladder. */
+  isStale: boolean;
+}
 
-/** The ladder of one call, with its link and its files. `attempts` is the number of rows that have its Call-ID. */
-export function CallView({ callId, attempts }: { callId: string; attempts: number }): ComponentChild {
-  const { note, found } = useLadder(callId);
+interface Props {
+  callId: string;
+  /** The rows that have this Call-ID. */
+  attempts: readonly CallRow[];
+}
+
+/** The ladder of one call, with its link and its files. */
+export function CallView({ callId, attempts }: Props): ComponentChild {
+  const { isStale, note, ...found } = useLadder(callId, attempts.map(({ id, result }) => id + result).join());
   const [ladder] = found.ladders;
   const hasMessages = ladder?.rows.some(({ kind }) => kind === 'message') === true;
   const links = ladder && [
@@ -47,43 +56,50 @@ export function CallView({ callId, attempts }: { callId: string; attempts: numbe
     { class: 'card call' },
     h('nav', null, h('p', { class: 'dim' }, note), links),
     ladder && h('small', { class: 'dim' }, SHARING),
-    attempts > 1 &&
+    attempts.length > 1 &&
       h(
         'p',
         null,
-        `${attempts} rows have this Call-ID. The ladder shows all of them, and its last line is about the newest.`,
+        `${attempts.length} rows have this Call-ID. The ladder shows all of them, and its last line is about the newest.`,
       ),
-    ladder && h(LadderView, { ladder, timeText: localTime }),
+    ladder && h('div', { class: isStale ? 'stale' : '' }, h(LadderView, { ladder, timeText: localTime })),
   );
 }
 
-/** Follows a call until it has ended and all pods have answered. Its ladder stays if the pods no longer have the call. */
-function useLadder(callId: string): { note: string; found: Found } {
-  const [found, setFound] = useState<Found>({ ladders: [], failures: [] });
-  const [note, setNote] = useState('Asking the pods…');
-  useEffect(() => {
-    const stop = repeat(async (signal) => {
-      try {
-        const news = await askInTurn(callId, signal);
-        const [ladder] = news.ladders;
-        setNote(ladder ? LEGEND : 'No pod that has answered knows this call. The page keeps asking.');
-        if (!ladder) await pause(UNKNOWN_PAUSE_MS - FOLLOW_PAUSE_MS);
-        else setFound(news);
-        if (ladder && ladder.outcome.state !== 'open' && news.failures.length === 0) stop();
-      } catch (error) {
-        setNote(reasonOf(error));
-      }
-    }, FOLLOW_PAUSE_MS);
-    return stop;
-  }, []);
-  return { note, found };
+/**
+ * Follows a Call-ID, also after the end of its call, since the caller may try again with it. It asks at once when `rows` change,
+ * so that the list and the ladder agree. The ladder stays if the pods no longer have the call.
+ */
+function useLadder(callId: string, rows: string): Followed {
+  const [followed, setFollowed] = useState<Followed>({
+    ladders: [],
+    failures: [],
+    note: 'Asking the pods…',
+    isStale: false,
+  });
+  useEffect(
+    () =>
+      repeatSearch(async (signal) => {
+        await pause(DWELL_MS);
+        const news = await ask<Found>(`ladders?${new URLSearchParams({ callId }).toString()}`, signal).catch(
+          reasonOf,
+        );
+        if (!signal.aborted) setFollowed((old) => withNews(old, news));
+      }),
+    [rows],
+  );
+  return followed;
 }
 
-function askInTurn(callId: string, signal: AbortSignal): Promise<Found> {
-  const question = lastQuestion.then(() => {
-    signal.throwIfAborted();
-    return ask<Found>(`ladders?${new URLSearchParams({ callId }).toString()}`);
-  });
-  lastQuestion = question.catch(() => undefined);
-  return question;
+/** `news` is the answer to a question, or why there is none. */
+function withNews(old: Followed, news: Found | string): Followed {
+  if (typeof news !== 'string' && news.ladders.length > 0) return { ...news, note: LEGEND, isStale: false };
+  const why = typeof news === 'string' ? news : absenceText(news);
+  const isStale = old.ladders[0]?.outcome.state === 'open';
+  return { ...old, note: isStale ? `This ladder is out of date. ${why}` : why, isStale };
+}
+
+function absenceText({ failures }: Found): string {
+  const missing = failures.length === 0 ? '' : `, but it may be on another one (${failures.join('; ')})`;
+  return `No pod that has answered knows this call${missing}. The page keeps asking.`;
 }

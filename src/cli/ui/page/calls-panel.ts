@@ -1,6 +1,7 @@
 import { h, type ComponentChild } from 'preact';
 import { useEffect, useState } from 'preact/hooks';
 import { ROWS_PER_PAGE, type CallRow } from '../answers.ts';
+import { edgeText } from './call-feed.ts';
 import { CallView } from './call-view.ts';
 import { useLiveList, type LiveList } from './live-list.ts';
 import { NO_CALL, usePlace } from './place.ts';
@@ -15,7 +16,7 @@ export function CallsPanel(): ComponentChild {
   const { callId, pages, search } = place;
   const list = useLiveList(place, round);
   const rows = list.rows.slice(0, ROWS_PER_PAGE);
-  const next = list.rows[ROWS_PER_PAGE];
+  const edge = list.rows.length > ROWS_PER_PAGE ? rows.at(-1) : undefined;
   const attempts = rows.filter((row) => row.callId === callId);
   const chosen = attempts.find(({ id }) => id === place.row) ?? attempts[0];
   const turn = (text: string, to: readonly string[], disabled: boolean): ComponentChild =>
@@ -24,14 +25,18 @@ export function CallsPanel(): ComponentChild {
     go({ search: typed, pages: [], ...NO_CALL });
     setRound(round + 1);
   };
-  const onChoose = (row: CallRow, replaces: boolean): void => {
+  const open = (row: CallRow, replaces: boolean): void => {
     go({ ...place, callId: row.callId, row: row.id }, replaces);
+  };
+  // The rows that the arrow keys pass share one entry of the history, and the search keeps its own.
+  const onChoose = (row: CallRow, isByKeyboard: boolean): void => {
+    open(row, isByKeyboard && callId !== '');
   };
   const only = search !== '' && callId === '' && rows.length === 1 ? rows[0] : undefined;
   // A single result is opened through the URL, so that it stays open when other calls join the list, or while it
   // changes pods.
   useEffect(() => {
-    if (only) onChoose(only, true);
+    if (only) open(only, true);
   }, [only]);
   return [
     h(SearchForm, { search, onSearch }),
@@ -40,12 +45,13 @@ export function CallsPanel(): ComponentChild {
       { class: 'pages' },
       h('p', { class: 'dim', role: 'status' }, summaryOf(list, pages.length + 1)),
       turn('Newer', pages.slice(0, -1), pages.length === 0),
-      turn('Older', [...pages, String(Math.ceil(next?.startMs ?? 0))], !next),
+      turn('Older', edge ? [...pages, edgeText(edge)] : pages, !edge),
     ),
-    rows.length > 0 && h(ResultsView, { rows, chosen: chosen?.id ?? '', onChoose }),
+    rows.length > 0 &&
+      h(ResultsView, { rows, chosen: chosen?.id ?? '', isStale: list.problem !== '', onChoose }),
     // Notices stand below the list, so that they do not move it.
     [list.problem, ...list.failures].filter(Boolean).map((text) => h('p', { class: 'notice' }, text)),
-    callId !== '' && h(CallView, { key: `${callId} ${place.row}`, callId, attempts: attempts.length }),
+    callId !== '' && h(CallView, { key: `${callId} ${place.row}`, callId, attempts }),
   ];
 }
 

@@ -1,4 +1,5 @@
 import { h, type ComponentChild } from 'preact';
+import { trafficText } from '../../status/target-traffic.ts';
 import { siteStateText, type ClusterView, type ServerView } from '../answers.ts';
 import type { History } from './history.ts';
 import { PodsView } from './pods-view.ts';
@@ -20,10 +21,7 @@ const SITE_TONES: Readonly<Record<SiteView['state'], string>> = {
 export function ClusterPanel({ history }: { history: History }): ComponentChild {
   const { view, changes } = history;
   return [
-    list(
-      'Changes',
-      changes.map(({ atMs, text }) => h('li', { class: 'change' }, h('time', null, timeOfDay(atMs)), text)),
-    ),
+    list('Changes', changes.map(changeItem)),
     list('Sites', view.sites.map(siteItem)),
     list('Targets', view.targets.map(serverItem)),
     h(PodsView, { history }),
@@ -35,6 +33,11 @@ export function ClusterPanel({ history }: { history: History }): ComponentChild 
 function list(title: string, items: readonly ComponentChild[]): ComponentChild {
   if (items.length === 0) return null;
   return h('section', { 'aria-label': title }, h('h2', null, title), h('ul', { class: 'card lines' }, items));
+}
+
+function changeItem({ afterMs, atMs, text }: History['changes'][number]): ComponentChild {
+  const time = afterMs === undefined ? timeOfDay(atMs) : `${timeOfDay(afterMs)}–${timeOfDay(atMs)}`;
+  return h('li', { class: 'change' }, h('time', null, time), text);
 }
 
 function siteItem(site: SiteView): ComponentChild {
@@ -75,9 +78,16 @@ function serverItem(server: ServerView, index: number, all: readonly ServerView[
   return h(
     'li',
     { class: 'server' },
-    all[index - 1]?.target !== target && h('header', null, h('b', null, target), server.traffic),
+    all[index - 1]?.target !== target && h('header', null, h('b', null, target), trafficOf(server)),
     h('span', { class: 'dim' }, address),
     h('span', { class: isWell ? 'dim' : 'bad' }, facts.filter(Boolean).join(' · ')),
     problems.map((problem) => h('small', { class: 'bad' }, problem)),
   );
+}
+
+/** The recent calls to a target, with a dash for a figure that has no calls to go by. A media relay has no figures. */
+function trafficOf({ figures, traffic }: ServerView): ComponentChild {
+  if (!figures) return null;
+  if (traffic === '') return h('span', { class: 'dim' }, 'no recent attempts');
+  return trafficText({ ...figures, asr: figures.asr || '–', acd: figures.acd || '–' });
 }

@@ -4,6 +4,8 @@ import { counted } from './wording.ts';
 /** Number of looks that the curve of a pod shows. */
 export const CURVE_LOOKS = 60;
 const MAX_CHANGES = 30;
+/** After a longer time without a look, as on a laptop that has slept, the time of a change is not known, in ms. */
+const MAX_GAP_MS = 10_000;
 
 const STATE_CHANGES: Readonly<Record<PodView['state'], string>> = {
   ready: 'is ready',
@@ -12,20 +14,26 @@ const STATE_CHANGES: Readonly<Record<PodView['state'], string>> = {
   silent: 'does not answer',
 };
 
+export type Curve = readonly (number | undefined)[];
+
 /** What the page has seen since it was opened. */
 export interface History {
   view: ClusterView;
-  /** The calls of each pod at the last looks, oldest first. */
-  curves: ReadonlyMap<string, readonly number[]>;
-  /** Newest first. */
-  changes: readonly { atMs: number; text: string }[];
+  /** When the page got that view. */
+  atMs: number;
+  /** The calls of each pod at the last looks, oldest first; undefined where it did not answer. */
+  curves: ReadonlyMap<string, Curve>;
+  /** Newest first. With `afterMs`, a change has happened at some time between that and `atMs`. */
+  changes: readonly { atMs: number; afterMs?: number; text: string }[];
 }
 
 /** The history after one more look. */
 export function extended(history: History | undefined, view: ClusterView, atMs: number): History {
-  const curves = view.pods.map(({ name, answered, ringing }): [string, number[]] => [
+  const curves = view.pods.map(({ name, answered, ringing, state }): [string, Curve] => [
     name,
-    [...(history?.curves.get(name) ?? []), answered + ringing].slice(-CURVE_LOOKS),
+    [...(history?.curves.get(name) ?? []), state === 'silent' ? undefined : answered + ringing].slice(
+      -CURVE_LOOKS,
+    ),
   ]);
   const news =
     history === undefined
@@ -36,8 +44,9 @@ export function extended(history: History | undefined, view: ClusterView, atMs: 
           ...siteChanges(history.view, view),
           ...serverChanges(history.view, view),
         ];
-  const changes = [...news.map((text) => ({ atMs, text })), ...(history?.changes ?? [])];
-  return { view, curves: new Map(curves), changes: changes.slice(0, MAX_CHANGES) };
+  const gap = history && atMs - history.atMs > MAX_GAP_MS && { afterMs: history.atMs };
+  const changes = [...news.map((text) => ({ atMs, ...gap, text })), ...(history?.changes ?? [])];
+  return { view, atMs, curves: new Map(curves), changes: changes.slice(0, MAX_CHANGES) };
 }
 
 /** The servers of targets and the media relays that have failed or recovered. */

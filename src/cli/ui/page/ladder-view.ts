@@ -1,12 +1,13 @@
 import { h, type ComponentChild } from 'preact';
 import { formatHostPort } from '../../../common/host-port.ts';
 import { printable } from '../../../common/printable.ts';
-import type {
-  Ladder,
-  LadderColumn,
-  LadderDecision,
-  LadderMessage,
-  LadderRow,
+import {
+  toneOf,
+  type Ladder,
+  type LadderColumn,
+  type LadderDecision,
+  type LadderMessage,
+  type LadderRow,
 } from '../../../schema/reports/ladder.ts';
 import { counted, secondsSince } from './wording.ts';
 
@@ -39,16 +40,11 @@ export function LadderView({ ladder, timeText }: Props): ComponentChild {
     ),
     h(
       'p',
-      { class: `outcome ${verdictOf(outcome)}` },
+      { class: `outcome ${toneOf(outcome)}` },
       printable(outcome.text),
       outcome.hints?.map((hint) => h('span', null, printable(hint))),
     ),
   );
-}
-
-function verdictOf({ hasFault, hints, state }: Ladder['outcome']): string {
-  if (hasFault || state === 'failed') return 'failed';
-  return hints ? 'warn' : state;
 }
 
 /** Text from the network, which cannot change the direction of the text around it. */
@@ -89,7 +85,7 @@ function rowView(row: LadderRow, { ladder, timeText }: Props): ComponentChild {
 
 function arrow(message: LadderMessage, { columns }: Ladder): ComponentChild {
   const { from, to, label, status, cseq, repeatsAtMs, marks, isOwn } = message;
-  const classes = ['arrow', from < to ? 'right' : 'left', toneOf(status), isOwn ? 'own' : ''];
+  const classes = ['arrow', from < to ? 'right' : 'left', kindOf(status), isOwn ? 'own' : ''];
   return h(
     'span',
     { class: classes.join(' '), style: between(lineOf(Math.min(from, to)), lineOf(Math.max(from, to))) },
@@ -109,7 +105,7 @@ function arrow(message: LadderMessage, { columns }: Ladder): ComponentChild {
   );
 }
 
-function toneOf(status: number): string {
+function kindOf(status: number): string {
   if (status === 0) return 'request';
   if (status < 200) return 'provisional';
   return status < 300 ? 'success' : 'failure';

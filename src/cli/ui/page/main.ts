@@ -1,12 +1,13 @@
 import { h, render, type ComponentChild } from 'preact';
-import { useEffect, useState } from 'preact/hooks';
+import { useLayoutEffect, useState } from 'preact/hooks';
 import type { ClusterView } from '../answers.ts';
 import { ask, repeat } from './ask.ts';
 import { CallsPanel } from './calls-panel.ts';
 import { ClusterPanel } from './cluster-panel.ts';
+import { headlineOf, type Headline } from './headline.ts';
 import { extended, type History } from './history.ts';
 import { ProblemsPanel } from './problems-panel.ts';
-import { counted, reasonOf } from './wording.ts';
+import { reasonOf } from './wording.ts';
 
 const LOOK_PAUSE_MS = 1000;
 const ANSWER_WITHIN_MS = 8000;
@@ -24,12 +25,17 @@ function Page(): ComponentChild {
       setFailure(reasonOf(error));
     }
   };
-  useEffect(() => repeat(look, LOOK_PAUSE_MS), []);
+  // A hidden page goes on, so that its tab shows an outage, and its changes have their true times.
+  useLayoutEffect(() => repeat(look, () => LOOK_PAUSE_MS), []);
   const view = failure === '' ? history?.view : undefined;
   const problem = view?.problem ?? failure;
   const isLive = problem === '';
+  const headline = headlineOf(view, problem);
+  useLayoutEffect(() => {
+    document.title = headline.title;
+  }, [headline.title]);
   return [
-    heading(view, problem),
+    heading(headline),
     !isLive && h('p', { class: 'notice', role: 'alert' }, problem),
     view && h('p', { class: `verdict ${view.verdict.tone}` }, view.verdict.text),
     h(
@@ -47,23 +53,13 @@ function Page(): ComponentChild {
   ];
 }
 
-function heading(view: ClusterView | undefined, problem: string): ComponentChild {
+function heading({ badge, summary }: Headline): ComponentChild {
   return h(
     'header',
     { class: 'top' },
     h('h1', null, 'Rehome'),
-    h('p', null, view && summary(view)),
-    problem === ''
-      ? view && h('span', { class: 'badge good' }, 'live')
-      : h('span', { class: 'badge bad' }, 'out of date'),
-  );
-}
-
-function summary({ clusters, pods }: ClusterView): string {
-  const calls = pods.reduce((sum, { answered, ringing }) => sum + answered + ringing, 0);
-  const ready = pods.filter(({ state }) => state === 'ready').length;
-  return [...clusters, `${ready} of ${counted(pods.length, 'pod')} ready`, counted(calls, 'call')].join(
-    ' · ',
+    h('p', null, summary),
+    badge && h('span', { class: `badge ${badge.tone}` }, badge.text),
   );
 }
 

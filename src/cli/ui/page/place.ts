@@ -7,7 +7,7 @@ export const FIELDS = ['party', 'status', 'since', 'until', 'method'] as const;
 export interface Place {
   /** The fields of the search as they were typed, as a query. */
   readonly search: string;
-  /** For the second page and each further one, when its newest call began, in ms since 1970. */
+  /** For the second page and each further one, the last row of the page before it. */
   readonly pages: readonly string[];
   /** The call whose ladder is open; empty for none. */
   readonly callId: string;

@@ -1,6 +1,6 @@
 import { h, type ComponentChild } from 'preact';
 import type { PodView, ShardView } from '../answers.ts';
-import { CURVE_LOOKS, type History } from './history.ts';
+import { CURVE_LOOKS, type Curve, type History } from './history.ts';
 
 const STATES: Readonly<Record<PodView['state'], { text: string; tone: string }>> = {
   ready: { text: 'ready', tone: 'good' },
@@ -12,7 +12,7 @@ const STATES: Readonly<Record<PodView['state'], { text: string; tone: string }>>
 /** A card for each pod, with its calls and shards. */
 export function PodsView({ history: { view, curves } }: { history: History }): ComponentChild {
   const { pods, shards } = view;
-  const most = Math.max(1, ...[...curves.values()].map((curve) => Math.max(...curve)));
+  const most = Math.max(1, ...[...curves.values()].flat().map((count) => count ?? 0));
   const elsewhere = shards.filter(({ owner }) => !pods.some(({ name }) => name === owner));
   const cards = pods.map((pod) =>
     h(
@@ -69,14 +69,23 @@ function calls({ state, isWitness, answered, ringing, legsAway }: PodView): Comp
 }
 
 /** The calls of a pod over time. All pods have the same scale, whose top is `most`. */
-function curveView(curve: readonly number[], most: number): ComponentChild {
+function curveView(curve: Curve, most: number): ComponentChild {
   const first = CURVE_LOOKS - curve.length + 1;
-  const points = curve.map((count, index) => `${first + index},${most - count}`).join(' ');
+  // The line is broken where the pod did not answer.
+  const runs: [x: number, y: number][][] = [[]];
+  for (const [index, count] of curve.entries())
+    if (count === undefined) runs.push([]);
+    else runs.at(-1)?.push([first + index, most - count]);
+  const shapes = runs
+    .filter(({ length }) => length > 0)
+    .map((run) => [
+      h('polygon', { points: [[run[0]?.[0], most], ...run, [run.at(-1)?.[0], most]].join(' ') }),
+      h('polyline', { points: run.join(' ') }),
+    ]);
   return h(
     'svg',
     { viewBox: `1 0 ${CURVE_LOOKS - 1} ${most}`, preserveAspectRatio: 'none', 'aria-hidden': 'true' },
-    h('polygon', { points: `${first},${most} ${points} ${CURVE_LOOKS},${most}` }),
-    h('polyline', { points }),
+    shapes,
   );
 }
 

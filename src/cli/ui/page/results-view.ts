@@ -10,6 +10,7 @@ interface Props {
   rows: readonly CallRow[];
   /** The id of the selected row. */
   chosen: string;
+  isStale: boolean;
   onChoose: (row: CallRow, isByKeyboard: boolean) => void;
 }
 
@@ -19,7 +20,7 @@ export function isListInUse(): boolean {
 }
 
 /** The calls that a search has found. They are radio buttons, so the arrow keys lead from one to the next. */
-export function ResultsView({ rows, chosen, onChoose }: Props): ComponentChild {
+export function ResultsView({ rows, chosen, isStale, onChoose }: Props): ComponentChild {
   // The list gets shorter when a ladder opens below it.
   useEffect(() => {
     document.querySelector('.results label:has(:checked)')?.scrollIntoView({ block: 'nearest' });
@@ -29,10 +30,20 @@ export function ResultsView({ rows, chosen, onChoose }: Props): ComponentChild {
     const onChange = (event: Event): void => {
       onChoose(row, (event.target as Element).matches(':focus-visible'));
     };
+    const onKeyDown = ({ key }: KeyboardEvent): void => {
+      if (key === 'Enter') onChoose(row, true);
+    };
     return h(
       'label',
       { key: id },
-      h('input', { type: 'radio', name: 'call', class: 'unseen', checked: id === chosen, onChange }),
+      h('input', {
+        type: 'radio',
+        name: 'call',
+        class: 'unseen',
+        checked: id === chosen,
+        onChange,
+        onKeyDown,
+      }),
       h('time', { title: localTime(startMs) }, dayAndTime(startMs)),
       h('span', { class: 'party' }, isolated(from)),
       h('span', { class: 'party' }, '→\u00a0', isolated(to)),
@@ -46,5 +57,10 @@ export function ResultsView({ rows, chosen, onChoose }: Props): ComponentChild {
     { class: 'dim', 'aria-hidden': 'true' },
     TITLES.map((title) => h('span', null, title)),
   );
-  return h('div', { class: 'card results', role: 'radiogroup', 'aria-label': 'Calls' }, titles, lines);
+  return h(
+    'div',
+    { class: `card results ${isStale ? 'stale' : ''}`, role: 'radiogroup', 'aria-label': 'Calls' },
+    titles,
+    lines,
+  );
 }

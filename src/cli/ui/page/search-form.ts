@@ -46,7 +46,11 @@ export function SearchForm({ search, onSearch }: Props): ComponentChild {
       'label',
       { class: 'wide' },
       'Search',
-      h('input', { name: 'party', placeholder: 'Number, name, IP or Call-ID', title: 'Press / to search' }),
+      h('input', {
+        name: 'party',
+        placeholder: 'Number, name, target, IP or Call-ID',
+        title: 'Press / to search',
+      }),
     ),
     h('label', null, 'Status', h('input', { name: 'status', placeholder: '403 or 4xx', size: 9 })),
     h('label', null, 'Since', h('input', { name: 'since', placeholder: '10m or 14:03', size: 11 })),

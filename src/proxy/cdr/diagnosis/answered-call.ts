@@ -72,10 +72,14 @@ function ackFault({ cdr: { cause, durationMs, endedBy }, signs }: EndedCall): Di
   if (lateRepeats === 0) return undefined;
   // An ACK that is lost by chance gets through with a later repeat, and the call goes on.
   const hasGivenUp = endedBy === 'callee' && durationMs >= GIVING_UP_MS.from && durationMs <= GIVING_UP_MS.to;
-  const isCutShort = lateRepeats > 1 && durationMs <= GIVING_UP_MS.to;
-  return hasGivenUp || isCutShort || cause === 'unreachable' || unknownTo === 1
+  return hasGivenUp || isAckLost(signs, durationMs) || cause === 'unreachable' || unknownTo === 1
     ? found('ack_lost', 1)
     : undefined;
+}
+
+/** Whether the callee keeps repeating its answer. A call that has outlasted the callee's patience has had its ACK after all. */
+export function isAckLost(signs: CallSigns | undefined, talkMs: number): boolean {
+  return (signs?.lateRepeats ?? 0) > 1 && talkMs <= GIVING_UP_MS.to;
 }
 
 function relayedAudioFault({ cdr, quality, record, signs }: EndedCall): Diagnosed | undefined {

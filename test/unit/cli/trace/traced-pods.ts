@@ -1,5 +1,6 @@
 import { runTrace } from '../../../../src/cli/trace/command.ts';
 import { AdminServer, type AdminSource } from '../../../../src/proxy/admin/admin-server.ts';
+import { reportDialogs } from '../../../../src/proxy/admin/call-reports.ts';
 import { reportEndedCalls } from '../../../../src/proxy/admin/ended-call-reports.ts';
 import type { Pod } from '../../../../src/proxy/pod.ts';
 import type { Flow } from '../../../../src/proxy/transport/flow.ts';
@@ -46,10 +47,12 @@ export async function trace(
   const servers: AdminServer[] = [];
   const urls: string[] = [];
   try {
-    for (const { mesh, recentCdrs, runtime, traces } of pods) {
+    for (const pod of pods) {
+      const { mesh, recentCdrs, runtime, traces } = pod;
       const source = {
         traces,
         details: () => ({ pod: mesh.pod, members: [], shards: [] }),
+        dialogs: (filter) => reportDialogs(pod, filter, runtime.wallMs()),
         endedCalls: (query) => reportEndedCalls(mesh.pod, recentCdrs, query),
         limitReached: () => undefined,
       } as unknown as AdminSource;

@@ -1,5 +1,6 @@
 import { beforeEach, expect, test } from '@jest/globals';
 import { ClusterWatch } from '../../../../src/cli/ui/cluster-watch.ts';
+import { headlineOf } from '../../../../src/cli/ui/page/headline.ts';
 import { extended } from '../../../../src/cli/ui/page/history.ts';
 import { pause } from '../../../../workbench/until.ts';
 import { IDLE_POD } from '../idle-pod.ts';
@@ -103,4 +104,38 @@ test('targets and media relays are shown as the pods see them', async () => {
     targets: [{ health: 'up', calls: 3, problems: ['not registered: 403 Forbidden'], isWell: false }],
     relays: [{ address: '192.0.2.9:2223', health: 'down', isWell: false }],
   });
+});
+
+const refusing = () => Promise.reject(new Error('connection refused'));
+
+test('the top of the page counts no calls that it cannot know', async () => {
+  const top = async () => {
+    const { badge, summary } = headlineOf(await watch.look(), '');
+    return `${summary} (${badge.text})`;
+  };
+  expect(await top()).toBe('edge · 2 of 2 pods ready · 5 calls (live)');
+  pods['edge-0'] = refusing;
+  expect(await top()).toBe('edge · 1 of 2 pods ready · at least 0 calls (incomplete)');
+  pods['edge-1'] = reporting('edge-1', 'edge-1', 2);
+  expect(await top()).toBe('edge · 1 of 2 pods ready · 5 calls (live)');
+  pods['edge-1'] = refusing;
+  expect(await top()).toBe('edge · 0 of 2 pods answer · calls unknown (no answer)');
+  expect(headlineOf(await watch.look(), '').title).toContain('No pod answers');
+});
+
+test('a search calls a pod that is down by its name, although it was given by its address', async () => {
+  pods = { '10.0.0.1:9090': pods['edge-0'] };
+  await watch.look();
+  pods['10.0.0.1:9090'] = refusing;
+  await watch.look();
+  expect(await watch.proxies()).toMatchObject([{ name: 'edge-0', hasFailed: true }]);
+});
+
+test('a change that the page has slept through gets the period in which it has happened', async () => {
+  const before = extended(undefined, await watch.look(), 1_000);
+  pods['edge-0'] = refusing;
+  const view = await watch.look();
+  expect(extended(before, view, 2_000).changes).toEqual([{ atMs: 2_000, text: 'edge-0 does not answer' }]);
+  expect(extended(before, view, 90_000).changes).toMatchObject([{ afterMs: 1_000, atMs: 90_000 }]);
+  expect(extended(before, view, 2_000).curves.get('edge-0')).toEqual([5, undefined]);
 });

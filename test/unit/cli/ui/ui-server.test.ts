@@ -108,6 +108,19 @@ test('only eight requests wait for the cluster at a time', async () => {
   expect((await next).status).toBe(502);
 });
 
+test('a search ends when the page no longer waits for it', async () => {
+  let told: AbortSignal | undefined;
+  await server.close();
+  server = new UiServer(new Map([['calls', (_query, signal) => new Promise(() => (told = signal))]]));
+  url = new URL(await server.listen(0));
+  const page = new AbortController();
+  const search = get('calls', { signal: page.signal });
+  await until(() => told?.aborted === false, 30_000, 'the search');
+  page.abort();
+  await expect(search).rejects.toThrow('aborted');
+  await until(() => told.aborted, 30_000, 'its end');
+});
+
 test('the page gets no verdict until the pods have been listed', async () => {
   findPods = () => Promise.reject(new Error('connection refused'));
   expect(await get('cluster')).toMatchObject({

@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { audioHints } from '../../../../src/cli/trace/hints.ts';
+import { audioHints } from '../../../../src/cli/calls/call-judgement.ts';
 
 test.each([
   ['10.9.0.22', '192.168.1.50', '10.9.0.3', ['not its own (10.9.0.22)']],
@@ -13,6 +13,6 @@ test.each([
     audioHints(
       { address: `${caller}:5060`, media: `${caller}:4000` },
       { address: `${own}:5060`, media: `${media}:4000` },
-    ),
+    ).map(({ text }) => text),
   ).toEqual(hints.map((hint) => expect.stringContaining(hint)));
 });
