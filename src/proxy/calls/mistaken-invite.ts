@@ -4,7 +4,7 @@ import type { TimingWheel } from '../../runtime/timing-wheel.ts';
 import { flat, parseMessage, SipMessage, type HeaderLine } from '../../sip/index.ts';
 import type { Flow } from '../transport/flow.ts';
 import type { Liveness } from './liveness/liveness.ts';
-import type { OwnRequest, OwnRequests, OwnRequestUser } from './own-requests.ts';
+import type { OwnRequest, LegService, OwnRequestUser } from './leg-service.ts';
 
 /**
  * How long a re-INVITE may ring before it counts as mistaken for a new call, in ms. An endpoint that answers every
@@ -14,16 +14,16 @@ const RINGING_MS = 800;
 
 export interface MistakenInviteParts {
   readonly liveness: Liveness;
-  readonly requests: OwnRequests;
+  readonly legService: LegService;
   readonly wheel: TimingWheel;
 }
 
 /** Cancels a re-INVITE for which the callee of a record rings. */
-export function cancelReinvite(requests: OwnRequests, record: EditableRecord, invite: OwnRequest): void {
+export function cancelReinvite(legService: LegService, record: EditableRecord, invite: OwnRequest): void {
   const parsed = parseMessage(invite.text);
   if (!(parsed instanceof SipMessage)) return;
   const cancel = { ...invite, method: 'CANCEL', text: buildCancel(parsed, []) };
-  requests.open(record, 1, cancel, { response: () => undefined, failed: () => undefined });
+  legService.open(record, 1, cancel, { response: () => undefined, failed: () => undefined });
 }
 
 /** A re-INVITE to the callee of a record. */
@@ -54,7 +54,7 @@ export class MistakenInvite implements OwnRequestUser {
   }
 
   response(message: SipMessage, flow: Flow, credentials: readonly HeaderLine[] | undefined): void {
-    const { liveness, requests } = this.#parts;
+    const { liveness, legService } = this.#parts;
     const { record, user } = this.#sent;
     const { cseq, status } = message;
     if (status >= 200) this.#hasFinal = true;
@@ -69,7 +69,7 @@ export class MistakenInvite implements OwnRequestUser {
         user.response(message, flow, credentials);
         return;
       }
-      if (status >= 200) requests.acknowledge(record, 1, { cseq });
+      if (status >= 200) legService.acknowledge(record, 1, { cseq });
       this.#abandon();
     };
     if (this.#isMistaken || method.learn(record, 1, judge)) judge();
@@ -91,7 +91,7 @@ export class MistakenInvite implements OwnRequestUser {
     const { invite, mistaken, record } = this.#sent;
     if (this.#isMistaken) return;
     this.#isMistaken = true;
-    if (!this.#hasFinal) cancelReinvite(this.#parts.requests, record, invite);
+    if (!this.#hasFinal) cancelReinvite(this.#parts.legService, record, invite);
     mistaken(this.#ringingTag ?? '');
   }
 }

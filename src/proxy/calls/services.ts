@@ -20,7 +20,7 @@ import { LostCalls } from './ending/lost-calls.ts';
 import { Operations } from './operations/operations.ts';
 import { OwedAnswers } from './delivery/owed-answers.ts';
 import { OwedResponses } from './delivery/owed-responses.ts';
-import { OwnRequests } from './own-requests.ts';
+import { LegService } from './leg-service.ts';
 import { Pacer } from './pacer.ts';
 import { PickUpCheck } from './ringing/pick-up-check.ts';
 import { ReplacedCalls } from './replaced-calls.ts';
@@ -50,7 +50,7 @@ export interface CallsServices {
   readonly owedResponses: OwedResponses;
   readonly pacer: Pacer;
   readonly replaced: ReplacedCalls;
-  readonly requests: OwnRequests;
+  readonly legService: LegService;
   readonly ringing: RingingCopies;
   readonly serverCalls: ServerCalls;
   readonly transfers: TransferredCalls;
@@ -84,14 +84,14 @@ export function buildCalls(given: Given): CallsServices {
     serverCalls,
     transfers: new TransferredCalls(runtime),
   };
-  const requests = new OwnRequests(parts);
+  const legService = new LegService(parts);
   const writer = new CallWriter(runtime, parts);
-  const closer = new CallCloser(runtime, { ...parts, requests, writer });
-  const owedAnswers = new OwedAnswers({ ...given, requests });
+  const closer = new CallCloser(runtime, { ...parts, legService, writer });
+  const owedAnswers = new OwedAnswers({ ...given, legService });
   const operations = new Operations({ ...parts, writer });
   const lostCalls = new LostCalls({ ...parts, closer, owedAnswers });
-  const liveness = new Liveness({ ...parts, closer, lostCalls, owedAnswers, requests, writer });
-  const calleeParts = { ...parts, liveness, requests };
+  const liveness = new Liveness({ ...parts, closer, lostCalls, owedAnswers, legService, writer });
+  const calleeParts = { ...parts, liveness, legService };
   const services: Given & CallsServices = {
     ...parts,
     closer,
@@ -104,7 +104,7 @@ export function buildCalls(given: Given): CallsServices {
     owedAnswers,
     owedResponses: new OwedResponses({ ...parts, writer }),
     replaced: new ReplacedCalls(parts),
-    requests,
+    legService,
     ringing: new RingingCopies(parts),
     writer,
   };

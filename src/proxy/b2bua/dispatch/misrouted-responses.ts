@@ -4,7 +4,7 @@ import type { SipMessage } from '../../../sip/index.ts';
 import type { Runtime } from '../../base/runtime.ts';
 import { SourceTable } from '../../base/source-table.ts';
 import type { Calls } from '../../calls/call-table.ts';
-import type { OwnRequests } from '../../calls/own-requests.ts';
+import type { LegService } from '../../calls/leg-service.ts';
 import type { ClusterAddresses } from '../../cluster/cluster-addresses.ts';
 import type { MeshView } from '../../cluster/mesh-view.ts';
 import type { PodMessenger } from '../../cluster/pod-messenger.ts';
@@ -31,7 +31,7 @@ export interface MisroutedResponsesParts {
   readonly mesh: MeshView;
   readonly named: NamedSources;
   readonly messenger: PodMessenger;
-  readonly requests: OwnRequests;
+  readonly legService: LegService;
   readonly sharedConnections: SharedConnections;
 }
 
@@ -99,12 +99,12 @@ export class MisroutedResponses {
 
   /** Acknowledges a 2xx to an INVITE of a former owner; false if it is none, or its call is not here. */
   #acknowledge(response: SipMessage): boolean {
-    const { calls, requests } = this.#parts;
+    const { calls, legService } = this.#parts;
     if (!acceptsInvite(response) || !isValidResponse(response)) return false;
     const { callId, fromTag, toTag } = response;
     const call = calls.findByTags({ callId, fromTag: toTag, toTag: fromTag });
     if (call?.phase.name !== 'up') return false;
-    requests.acknowledgeInstead(call, call.record.legs[0].remoteTag === toTag ? 0 : 1, response);
+    legService.acknowledgeInstead(call, call.record.legs[0].remoteTag === toTag ? 0 : 1, response);
     return true;
   }
 

@@ -4,12 +4,12 @@ import type { EditableRecord } from '../../../dialog/record/record.ts';
 import { formatRAck, H, type HeaderLine, type SipMessage } from '../../../sip/index.ts';
 import type { Call } from '../../calls/call.ts';
 import type { CallWriter } from '../../calls/call-writer.ts';
-import type { OwnRequests } from '../../calls/own-requests.ts';
+import type { LegService } from '../../calls/leg-service.ts';
 import type { Listeners } from '../../transport/listeners.ts';
 
 export interface OwnPracksParts {
   readonly listeners: Listeners;
-  readonly requests: OwnRequests;
+  readonly legService: LegService;
   readonly writer: CallWriter;
 }
 
@@ -37,7 +37,7 @@ export class OwnPracks {
   }
 
   #send(call: Call, rack: HeaderLine, credentials: readonly HeaderLine[] | undefined): void {
-    const { listeners, requests, writer } = this.#parts;
+    const { listeners, legService, writer } = this.#parts;
     const [, { listener, remoteTag, transport }] = call.record.legs;
     const hop = listeners.newHop(listener, transport);
     if (!hop) return;
@@ -50,7 +50,7 @@ export class OwnPracks {
         extraHeaders,
       });
     const request = { method: 'PRACK', text: writer.edit(call, write), branch: hop.branch, isPrivate: true };
-    requests.open(call, 1, request, {
+    legService.open(call, 1, request, {
       response: (_response, _flow, given) => {
         if (given && !credentials && call.record.legs[1].remoteTag === remoteTag)
           this.#send(call, rack, given);

@@ -8,7 +8,7 @@ import { MessageEdit, parseMessage, SipMessage } from '../../../sip/index.ts';
 import type { Runtime } from '../../base/runtime.ts';
 import { Forks } from '../../calls/ringing/forks.ts';
 import { InviteAttempt } from '../../calls/ringing/invite-attempt.ts';
-import type { OwnRequests } from '../../calls/own-requests.ts';
+import type { LegService } from '../../calls/leg-service.ts';
 import type { MeshView } from '../../cluster/mesh-view.ts';
 import type { StalledPods } from '../../cluster/stalled-pods.ts';
 import { hasRule } from '../../routing/routes/bound-rewrites.ts';
@@ -50,7 +50,7 @@ export interface RedirectQuestionParts {
   readonly destinations: Destinations;
   readonly listeners: Listeners;
   readonly mesh: MeshView;
-  readonly requests: OwnRequests;
+  readonly legService: LegService;
   readonly routes: RouteTable;
   readonly runtime: Runtime;
   readonly stalled: StalledPods;
@@ -145,7 +145,7 @@ export class RedirectQuestion {
   }
 
   #send(asking: Asking): void {
-    const { listeners, requests } = this.#parts;
+    const { listeners, legService } = this.#parts;
     const { address, logIn, record } = asking;
     const unreachable = (): void => {
       this.#tryNext(
@@ -164,7 +164,7 @@ export class RedirectQuestion {
       mayRepeat: true,
     });
     const sent = { text, method: 'INVITE', branch, flow: flowTo(address) };
-    const forks = new Forks(requests);
+    const forks = new Forks(legService);
     const attempt = new InviteAttempt(this.#parts, { address, dialog: record, forks, logIn, sent });
     let provisional = 0;
     this.#current = attempt;

@@ -34,7 +34,7 @@ import type { CallWriter } from '../../calls/call-writer.ts';
 import { OutgoingInvite, TIMER_C_MS } from '../../calls/ringing/outgoing-invite.ts';
 import type { OwedAnswers } from '../../calls/delivery/owed-answers.ts';
 import { refusesBye, type ByeFailure } from '../../calls/ending/owed-byes.ts';
-import type { OwnRequests } from '../../calls/own-requests.ts';
+import type { LegService } from '../../calls/leg-service.ts';
 import { withHeader } from '../../calls/replaced-calls.ts';
 import type { GatewayPods } from '../../cluster/reach/gateway-pods.ts';
 import { allowingTransfers } from '../../calls/transferred-calls.ts';
@@ -138,7 +138,7 @@ export interface InDialogExchangeParts extends UnknownDialogParts {
   readonly nextHops: NextHops;
   readonly owedAnswers: OwedAnswers;
   readonly siteReach: SiteReach;
-  readonly requests: OwnRequests;
+  readonly legService: LegService;
   readonly responder: Responder;
   readonly runtime: Runtime;
   readonly sites: Sites;
@@ -461,7 +461,7 @@ export class InDialogExchange implements WaitingRequest {
   #acceptLate(response: SipMessage): void {
     const { call, from } = this.#start;
     if (isReplaced(call.record, otherLeg(from), response)) return;
-    if (acceptsInvite(response)) this.#parts.requests.acknowledge(call, otherLeg(from), response);
+    if (acceptsInvite(response)) this.#parts.legService.acknowledge(call, otherLeg(from), response);
   }
 
   #deliver(response: SipMessage): void {
@@ -588,8 +588,8 @@ export class InDialogExchange implements WaitingRequest {
    */
   #endUnusable({ cseq }: SipMessage): void {
     const { call, from, server } = this.#start;
-    const { requests, responder } = this.#parts;
-    requests.acknowledge(call, otherLeg(from), { cseq });
+    const { legService, responder } = this.#parts;
+    legService.acknowledge(call, otherLeg(from), { cseq });
     responder.respond(server, 502);
     if (call.phase.name !== 'ended') this.#parts.closer.hangUp(call, { cause: 'lost', reason: UNUSABLE });
   }
@@ -719,7 +719,7 @@ function beginHangUp(
  * reach the other endpoint, which may connect again, wait for a REGISTER, or be beyond a partition that heals.
  */
 function finishUndelivered(
-  { closer, siteReach, requests, responder }: InDialogExchangeParts,
+  { closer, siteReach, legService, responder }: InDialogExchangeParts,
   { call, from, server }: Bye,
   cause: ByeFailure,
 ): void {
@@ -733,6 +733,6 @@ function finishUndelivered(
     closer.finishUnderLease(call);
     return;
   }
-  requests.hangUp(call, otherLeg(from), { reason: record.hangUp?.reason ?? '', after: cause });
+  legService.hangUp(call, otherLeg(from), { reason: record.hangUp?.reason ?? '', after: cause });
   closer.close(call, cause === 'unregistered' ? 'bye' : 'unreachable');
 }

@@ -20,7 +20,7 @@ import type { CallEnd } from '../../cdr/cdr.ts';
 import type { CdrWriter } from '../../cdr/cdr-writer.ts';
 import { relayOf } from '../../calls/dialog-filter.ts';
 import type { OwedAnswers } from '../../calls/delivery/owed-answers.ts';
-import type { OwnRequests } from '../../calls/own-requests.ts';
+import type { LegService } from '../../calls/leg-service.ts';
 import type { RingingCall } from '../../calls/ringing/ringing-call.ts';
 import type { RingingCopies, RingingCopy } from '../../calls/ringing/ringing-copies.ts';
 import type { MediaSessions } from '../../media/media-sessions.ts';
@@ -58,7 +58,7 @@ export interface InitialInviteParts {
   readonly owedAnswers: OwedAnswers;
   readonly reconnected: ReconnectedCallers;
   readonly reliableResponses: ReliableResponses;
-  readonly requests: OwnRequests;
+  readonly legService: LegService;
   readonly responder: Responder;
   readonly ringing: RingingCopies;
   readonly runtime: Runtime;
@@ -115,7 +115,7 @@ export class InitialInvite implements SearchUser, Setup {
     this.#left = start.left;
     const former = parts.marks.formerRecords.get(server.request);
     if (former) parts.writer.change(this.#call, continueRecord.bind(undefined, former, runtime.wallMs()));
-    this.#forks = new Forks(parts.requests);
+    this.#forks = new Forks(parts.legService);
     this.#exclusive = parts.newExclusive({
       call: this.#call,
       copy: this.#copy,
@@ -326,7 +326,7 @@ export class InitialInvite implements SearchUser, Setup {
       // If the caller has cancelled while the answer waited for a relay, the dialog is ended. Otherwise the call is
       // simply over, and the pod sends the ACK, since the caller's no longer finds the call.
       if (this.#search?.current?.isAbandoned === true) this.#forks.end(call, response);
-      else this.#parts.requests.acknowledge(call, 1, { cseq: response.cseq });
+      else this.#parts.legService.acknowledge(call, 1, { cseq: response.cseq });
       return;
     }
     const { text, applied } = this.#translate(response);
@@ -411,6 +411,6 @@ export class InitialInvite implements SearchUser, Setup {
     const { record } = this.#call;
     this.#runtime.wheel.clear(this.#needed);
     this.#parts.transactions.release(this.#server);
-    this.#search?.current?.invite.handOn(new LateAnswers(record, this.#parts.requests, this.#forks));
+    this.#search?.current?.invite.handOn(new LateAnswers(record, this.#parts.legService, this.#forks));
   }
 }

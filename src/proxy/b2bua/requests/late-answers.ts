@@ -1,7 +1,7 @@
 import { emptyLeg, emptyRecord } from '../../../dialog/record/empty-record.ts';
 import type { DialogRecord, Leg } from '../../../dialog/record/record.ts';
 import type { SipMessage } from '../../../sip/index.ts';
-import type { OwnRequests } from '../../calls/own-requests.ts';
+import type { LegService } from '../../calls/leg-service.ts';
 import type { ClientUser } from '../../transactions/handles.ts';
 import type { Forks } from '../../calls/ringing/forks.ts';
 
@@ -13,14 +13,14 @@ export class LateAnswers implements ClientUser {
   // Only what an ACK and a BYE need, because this object stays in memory for up to 32 s.
   readonly #call: Partial<DialogRecord>;
   readonly #callee: Partial<Leg>;
-  readonly #requests: OwnRequests;
+  readonly #legService: LegService;
   readonly #forks: Forks;
 
-  constructor(record: DialogRecord, requests: OwnRequests, forks: Forks) {
+  constructor(record: DialogRecord, legService: LegService, forks: Forks) {
     const { epoch, id, legs, rewrites, shard, target } = record;
     this.#call = { epoch, id, rewrites, shard, target };
     this.#callee = dialogState(legs[1]);
-    this.#requests = requests;
+    this.#legService = legService;
     this.#forks = forks;
   }
 
@@ -28,7 +28,7 @@ export class LateAnswers implements ClientUser {
     const { cseq, toTag } = success;
     const callee = Object.assign(emptyLeg(), this.#callee);
     const record = Object.assign(emptyRecord([emptyLeg(), callee]), this.#call);
-    if (toTag === callee.remoteTag) this.#requests.acknowledge(record, 1, { cseq });
+    if (toTag === callee.remoteTag) this.#legService.acknowledge(record, 1, { cseq });
     else this.#forks.end(record, success);
   }
 

@@ -23,7 +23,7 @@ import type { CallEnd } from '../../cdr/cdr.ts';
 import { Forks } from '../../calls/ringing/forks.ts';
 import type { Run } from '../../calls/operations/operation-run.ts';
 import type { Operations } from '../../calls/operations/operations.ts';
-import type { OwnRequests } from '../../calls/own-requests.ts';
+import type { LegService } from '../../calls/leg-service.ts';
 import { peersOf, type Turn } from '../../calls/pacer.ts';
 import type { MeshView } from '../../cluster/mesh-view.ts';
 import type { MediaSessions } from '../../media/media-sessions.ts';
@@ -68,7 +68,7 @@ export interface DialledPartyParts {
   readonly newSearch: (start: SearchStart) => CalleeSearch;
   readonly newTargets: (request: SipMessage, start: TargetsStart) => RequestTargets;
   readonly operations: Operations;
-  readonly requests: OwnRequests;
+  readonly legService: LegService;
   readonly routes: RouteTable;
   readonly runtime: Runtime;
   readonly tokens: TokenKeys;
@@ -125,7 +125,7 @@ export class DialledParty implements Party, SearchUser, Setup {
     this.#running = { call: run.call, transfer };
     this.#invite = invite;
     this.#beganMs = parts.runtime.monotonicMs() - rungMs;
-    this.#forks = new Forks(parts.requests);
+    this.#forks = new Forks(parts.legService);
     this.record = this.#newRecord(NOWHERE);
     this.record.numbers = parts.routes.dialings.read(invite, flow).numbers;
     this.#limitRinging();

@@ -13,7 +13,7 @@ import type { Runtime } from '../../base/runtime.ts';
 import { SilenceTimer } from '../../base/silence-timer.ts';
 import type { CalleeQuestion, InheritedCallee } from '../../calls/ringing/inherited-callee.ts';
 import type { Run } from '../../calls/operations/operation-run.ts';
-import type { OwnRequests } from '../../calls/own-requests.ts';
+import type { LegService } from '../../calls/leg-service.ts';
 import type { CallEnd } from '../../cdr/cdr.ts';
 import type { MeshView } from '../../cluster/mesh-view.ts';
 import type { PartyReport } from '../../cluster/pod-message.ts';
@@ -40,7 +40,7 @@ export interface InheritedPartyParts extends RunningTransferParts {
   readonly listeners: Listeners;
   readonly mesh: MeshView;
   readonly newInheritedCallee: (record: EditableRecord, cancel: string) => InheritedCallee;
-  readonly requests: OwnRequests;
+  readonly legService: LegService;
   readonly routes: RouteTable;
   readonly runtime: Runtime;
 }
@@ -222,9 +222,9 @@ export class InheritedParty implements Party {
   }
 
   #succeeded(branch: Branch, success: SipMessage, credentials: readonly HeaderLine[]): void {
-    const { requests, runtime } = this.#parts;
+    const { legService, runtime } = this.#parts;
     const { callee, record } = branch;
-    requests.acknowledge(record, 1, { cseq: success.cseq });
+    legService.acknowledge(record, 1, { cseq: success.cseq });
     this.#connected ??= branch;
     if (this.#connected !== branch) callee.hangUp();
     if (this.answer) return;

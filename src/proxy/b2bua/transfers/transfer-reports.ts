@@ -17,7 +17,7 @@ import type { Call } from '../../calls/call.ts';
 import type { CallCloser } from '../../calls/ending/call-closer.ts';
 import type { CallWriter } from '../../calls/call-writer.ts';
 import type { Operations } from '../../calls/operations/operations.ts';
-import type { OwnRequests } from '../../calls/own-requests.ts';
+import type { LegService } from '../../calls/leg-service.ts';
 import type { Pacer, Turn } from '../../calls/pacer.ts';
 import type { MeshView } from '../../cluster/mesh-view.ts';
 import type { SiteReach } from '../../cluster/reach/site-reach.ts';
@@ -54,7 +54,7 @@ export interface TransferReportsParts {
   readonly operations: Operations;
   readonly pacer: Pacer;
   readonly siteReach: SiteReach;
-  readonly requests: OwnRequests;
+  readonly legService: LegService;
   readonly runtime: Runtime;
   readonly wheel: TimingWheel;
   readonly writer: CallWriter;
@@ -139,7 +139,7 @@ export class TransferReports {
   }
 
   #send(report: Report): void {
-    const { listeners, requests, wheel, writer } = this.#parts;
+    const { listeners, legService, wheel, writer } = this.#parts;
     const { call, sendings, status, transfer } = report;
     const dialog = writer.edit(call, (record) =>
       withLeg(record, transfer.leg, referrerOf(record, transfer) ?? report.referrer),
@@ -163,12 +163,12 @@ export class TransferReports {
       isPrivate: call.phase.name === 'ended',
     };
     if (call.record.transfer === transfer && ['up', 'ending'].includes(call.phase.name)) writer.save(call);
-    requests.open(dialog, transfer.leg, request, {
+    legService.open(dialog, transfer.leg, request, {
       response: (response, _flow, credentials) => {
         // After the end of the call, the BYE is sent again, since the NOTIFY may have overtaken it, and it then gets
         // 500.
         if (response.status === 200 && request.isPrivate && !dialog.hangUp)
-          requests.hangUp(dialog, transfer.leg, { isPrivate: true });
+          legService.hangUp(dialog, transfer.leg, { isPrivate: true });
         if (response.status >= 200) settle(credentials !== undefined || response.status === 500, credentials);
       },
       failed: () => {

@@ -15,7 +15,7 @@ import type { Transactions } from '../../transactions/transactions.ts';
 import { flowTo, type Flow, type Send } from '../../transport/flow.ts';
 import { noteRepeatedAnswer } from '../liveness/call-signs.ts';
 import type { Call, Repeats } from '../call.ts';
-import type { OwnRequests } from '../own-requests.ts';
+import type { LegService } from '../leg-service.ts';
 
 /**
  * For how long after the answer the callee's requests wait for the caller's ACK, in ms: half of a transaction's
@@ -30,7 +30,7 @@ const LATE_ACK_MS = 4_000;
 export interface OwedAnswerParts {
   readonly diagnoses: Diagnoses;
   readonly mesh: MeshView;
-  readonly requests: OwnRequests;
+  readonly legService: LegService;
   readonly runtime: Runtime;
   readonly send: Send;
   readonly transactions: Transactions;
@@ -59,7 +59,7 @@ export class OwedAnswers {
    * record that does not have the INVITE.
    */
   takeRepeat(call: Call, from: LegIndex, server: ServerHandle, success: SipMessage): boolean {
-    const { mesh, requests, transactions } = this.#parts;
+    const { mesh, legService, transactions } = this.#parts;
     const { record } = call;
     // After a stall, the 2xx is dropped: the next owner may have acknowledged it meanwhile, and if not, it comes again.
     if (mesh.hasLostLeaseInStall(record.shard)) return true;
@@ -70,7 +70,7 @@ export class OwedAnswers {
     // The stored answer is sent again, since a media relay must not get the SDP of the 2xx a second time.
     if (open && !isAcked) transactions.respond(server, success.status, open.answer);
     if (isKnown && (isAcked || !this.#mayMissAck(record, from, server))) return !isAcked;
-    requests.acknowledgeInstead(call, otherLeg(from), success);
+    legService.acknowledgeInstead(call, otherLeg(from), success);
     this.repeat(call);
     return true;
   }

@@ -28,7 +28,7 @@ import type { CallTable } from '../call-table.ts';
 import type { CdrWriter } from '../../cdr/cdr-writer.ts';
 import type { CallEnd } from '../../cdr/cdr.ts';
 import type { LateByes } from './late-byes.ts';
-import type { OwnRequests } from '../own-requests.ts';
+import type { LegService } from '../leg-service.ts';
 import { peersOf, type Pacer, type Turn } from '../pacer.ts';
 import { RecordEnds, type RecordEndsParts } from './record-ends.ts';
 import {
@@ -95,7 +95,7 @@ export interface CallCloserParts extends RecordEndsParts {
   readonly media: MediaSessions;
   readonly pacer: Pacer;
   readonly siteReach: SiteReach;
-  readonly requests: OwnRequests;
+  readonly legService: LegService;
   readonly transfers: TransferredCalls;
   readonly wheel: TimingWheel;
   readonly writer: CallWriter;
@@ -189,7 +189,7 @@ export class CallCloser {
     };
     call.outbox.add(() => {
       for (const leg of legs)
-        this.#parts.requests.hangUp(call, leg, { reason, tried: tried.bind(undefined, leg) });
+        this.#parts.legService.hangUp(call, leg, { reason, tried: tried.bind(undefined, leg) });
     });
     this.close(call, cause, reason, receipts);
   }

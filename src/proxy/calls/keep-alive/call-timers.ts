@@ -13,7 +13,7 @@ import { type Call, BOTH_LEGS } from '../call.ts';
 import type { CallWriter } from '../call-writer.ts';
 import type { Liveness } from '../liveness/liveness.ts';
 import type { LostCalls } from '../ending/lost-calls.ts';
-import type { OwnRequests } from '../own-requests.ts';
+import type { LegService } from '../leg-service.ts';
 import { peersOf, type Pacer, type Turn } from '../pacer.ts';
 import type { GatewayPods } from '../../cluster/reach/gateway-pods.ts';
 import type { LeavingPods } from '../../cluster/leaving-pods.ts';
@@ -65,7 +65,7 @@ export interface CallTimerParts {
   readonly reconnections: Reconnections;
   readonly callChecks: CallChecks;
   readonly rehoming: Rehoming;
-  readonly requests: OwnRequests;
+  readonly legService: LegService;
   readonly silentEndpoints: SilentEndpoints;
   readonly writer: CallWriter;
 }
@@ -299,7 +299,7 @@ export class CallTimers implements Deadlines {
    * itself ends the call if the endpoint does not respond.
    */
   #refresh(call: Call, leg: LegIndex, observer = this.#observer): boolean {
-    const { gateways, rehoming, requests } = this.#parts;
+    const { gateways, rehoming, legService } = this.#parts;
     const { monotonicMs } = this.#runtime;
     const { record, slot } = call;
     const hasLostGateway = gateways.hasLost(record.legs[leg]);
@@ -308,7 +308,7 @@ export class CallTimers implements Deadlines {
       return false;
     slot.pause(pause, monotonicMs(), REFRESH_RETRY_MS);
     // The last ACK may have been lost with the gateway, so it is sent again. If it belongs to no INVITE, it is ignored.
-    if (hasLostGateway) requests.acknowledge(call, leg, { cseq: record.legs[leg].localCSeq });
+    if (hasLostGateway) legService.acknowledge(call, leg, { cseq: record.legs[leg].localCSeq });
     return rehoming.refresh(call, leg, observer);
   }
 

@@ -10,7 +10,7 @@ import type { CallCloser, Ending } from '../ending/call-closer.ts';
 import type { Calls } from '../call-table.ts';
 import type { Liveness } from '../liveness/liveness.ts';
 import type { OwedResponses } from '../delivery/owed-responses.ts';
-import type { OwnRequests } from '../own-requests.ts';
+import type { LegService } from '../leg-service.ts';
 import type { LeavingPods } from '../../cluster/leaving-pods.ts';
 import type { MeshView } from '../../cluster/mesh-view.ts';
 import type { SiteReach } from '../../cluster/reach/site-reach.ts';
@@ -43,7 +43,7 @@ export interface LostConnectionsParts {
   readonly owedResponses: OwedResponses;
   readonly siteReach: SiteReach;
   readonly rehoming: Rehoming;
-  readonly requests: OwnRequests;
+  readonly legService: LegService;
   readonly runtime: Runtime;
   readonly stalled: StalledPods;
 }
@@ -101,10 +101,10 @@ export class LostConnections {
    * closed it. Some stacks retransmit no 2xx after that, and still hang up if the ACK is missing.
    */
   repeatAck(call: Call, leg: LegIndex): void {
-    const { requests, runtime } = this.#parts;
+    const { legService, runtime } = this.#parts;
     const { lastInvite, transport } = call.record.legs[leg];
     if (transport === 'UDP' || !lastInvite || runtime.wallMs() - lastInvite.atMs > SENDER_TIMEOUT_MS) return;
-    requests.acknowledgeInstead(call, leg, lastInvite);
+    legService.acknowledgeInstead(call, leg, lastInvite);
   }
 
   #repeatAnswer(call: Call): void {

@@ -6,7 +6,7 @@ import { formatReason, type SipMessage } from '../../../sip/index.ts';
 import { BOTH_LEGS, type Call } from '../call.ts';
 import type { CallWriter } from '../call-writer.ts';
 import type { ByeOptions } from '../ending/owed-byes.ts';
-import type { OwnRequests } from '../own-requests.ts';
+import type { LegService } from '../leg-service.ts';
 
 /** Tells a server that the caller has not hung up (RFC 3326). */
 const GOES_ON = formatReason({ protocol: 'SIP', cause: 200, text: 'Call continues at another server' });
@@ -14,7 +14,7 @@ const GOES_ON = formatReason({ protocol: 'SIP', cause: 200, text: 'Call continue
 const REFUSED = formatReason({ protocol: 'SIP', cause: 488, text: 'Transfer refused by the other party' });
 
 export interface FormerLegsParts {
-  readonly requests: OwnRequests;
+  readonly legService: LegService;
   readonly writer: CallWriter;
 }
 
@@ -57,7 +57,7 @@ export class FormerLegs {
     const { phase, record } = call;
     if (phase.name !== 'up') return;
     const changed = BOTH_LEGS.filter((leg) => changesOf(record, leg) > 0);
-    for (const leg of changed) this.#parts.requests.hangUp(call, leg);
+    for (const leg of changed) this.#parts.legService.hangUp(call, leg);
     if (changed.length > 0) this.#parts.writer.edit(call, this.callEnded.bind(this));
   }
 
@@ -76,7 +76,7 @@ export class FormerLegs {
   }
 
   #hangUp(record: EditableRecord, index: LegIndex, leg: EditableLeg, options: ByeOptions): void {
-    this.#parts.requests.hangUp(withLeg(record, index, leg), index, options);
+    this.#parts.legService.hangUp(withLeg(record, index, leg), index, options);
   }
 
   #forget(call: Call, index: LegIndex, leg: Leg): void {

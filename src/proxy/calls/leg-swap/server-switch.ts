@@ -27,7 +27,7 @@ import type { Runtime } from '../../base/runtime.ts';
 import type { Call } from '../call.ts';
 import type { CallWriter } from '../call-writer.ts';
 import type { Run } from '../operations/operation-run.ts';
-import type { OwnRequests } from '../own-requests.ts';
+import type { LegService } from '../leg-service.ts';
 import { RETRY_MS } from '../pacer.ts';
 import type { ServerCalls } from '../server-calls.ts';
 import { leaveRelayLater } from '../../media/former-relays.ts';
@@ -42,7 +42,7 @@ export interface ServerSwitchParts extends LeaseProofParts {
   readonly formerLegs: FormerLegs;
   readonly media: MediaSessions;
   readonly rehoming: Rehoming;
-  readonly requests: OwnRequests;
+  readonly legService: LegService;
   readonly runtime: Runtime;
   readonly serverCalls: ServerCalls;
   readonly wheel: TimingWheel;
@@ -96,7 +96,7 @@ export class ServerSwitch {
    * no ACK ends its dialog by itself, as it should if the next owner does not know of it.
    */
   commit(server: NewServer, accept: (acknowledge: () => void) => void): void {
-    const { requests, writer } = this.#parts;
+    const { legService, writer } = this.#parts;
     const [call, leg] = [this.#call, this.#start.leg];
     const { record } = call;
     offersOf(call)?.notify({ type: 'gone', leg });
@@ -118,7 +118,7 @@ export class ServerSwitch {
       legs: [...switched.legs],
     }));
     this.#acknowledge = accept.bind(undefined, () => {
-      requests.acknowledge(answered, leg, server.ack);
+      legService.acknowledge(answered, leg, server.ack);
     });
     this.#copy();
   }
@@ -128,12 +128,12 @@ export class ServerSwitch {
    * sent again. An ACK that belongs to no INVITE is ignored.
    */
   resume({ ack, callerCSeq, former }: Switched): void {
-    const { requests } = this.#parts;
+    const { legService } = this.#parts;
     const [call, leg] = [this.#call, this.#start.leg];
     const { record } = call;
     if (former?.media) this.#relays = [former.media, record.media];
-    requests.acknowledge(call, leg, ack);
-    if (needsReoffer(record, leg)) requests.acknowledge(call, otherLeg(leg), { cseq: callerCSeq });
+    legService.acknowledge(call, leg, ack);
+    if (needsReoffer(record, leg)) legService.acknowledge(call, otherLeg(leg), { cseq: callerCSeq });
     this.#state = 'copied';
     this.#start.run.proceed();
   }

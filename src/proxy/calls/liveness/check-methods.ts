@@ -8,7 +8,7 @@ import { editableOf, type Dialog } from '../../base/edit-key.ts';
 import type { Runtime } from '../../base/runtime.ts';
 import type { Server } from '../../routing/targets/server.ts';
 import { inventedDialog } from './invented-dialog.ts';
-import type { OwnRequests, PingMethod } from '../own-requests.ts';
+import type { LegService, PingMethod } from '../leg-service.ts';
 
 /** How long the result of a test holds, in ms. Another program may come to the address of a server at any time. */
 const VALID_MS = { endpoint: 600_000, server: 60_000 };
@@ -23,7 +23,7 @@ const REFUSALS_IN_DIALOG: Readonly<Record<PingMethod, readonly number[]>> = {
 };
 
 export interface CheckMethodsParts {
-  readonly requests: OwnRequests;
+  readonly legService: LegService;
   readonly runtime: Runtime;
 }
 
@@ -122,13 +122,13 @@ export class CheckMethod {
   }
 
   #test(dialog: Dialog, leg: LegIndex, methods: readonly PingMethod[], seen: Map<PingMethod, number>): void {
-    const { requests, runtime } = this.#parts;
+    const { legService, runtime } = this.#parts;
     const method = methods.find((each) => !seen.has(each));
     if (method === undefined) {
       this.#finish(seen);
       return;
     }
-    requests.ping(inventedDialog(dialog, leg, runtime.random), leg, { method }, (status) => {
+    legService.ping(inventedDialog(dialog, leg, runtime.random), leg, { method }, (status) => {
       seen.set(method, status);
       if (status === 481) this.#name = method;
       this.#test(dialog, leg, [408, 481, 503].includes(status) ? [] : methods, seen);

@@ -3,7 +3,7 @@ import { editableOf, type Dialog } from '../../base/edit-key.ts';
 import { SilenceTimer } from '../../base/silence-timer.ts';
 import { allowedMethods, type CheckMethodsParts } from './check-methods.ts';
 import { inventedDialog } from './invented-dialog.ts';
-import type { Ping, PingMethod } from '../own-requests.ts';
+import type { Ping, PingMethod } from '../leg-service.ts';
 
 /** How long a check waits for a response, in ms. By then, its request has been sent three times. */
 export const LIMIT_MS = 1_800;
@@ -96,6 +96,6 @@ export class CrossCheck {
   #send(dialog: Dialog, method: PingMethod, done: (status: number) => void): void {
     const ping = { ...this.#question, method };
     if (ping.cseq !== undefined) ping.cseq += this.#sent++;
-    this.#parts.requests.ping(dialog, this.#leg, ping, done);
+    this.#parts.legService.ping(dialog, this.#leg, ping, done);
   }
 }

@@ -25,7 +25,7 @@ import { CrossCheck, LIMIT_MS, type Answer, type CrossQuestion } from './cross-c
 import type { LateByes } from '../ending/late-byes.ts';
 import type { LostCalls } from '../ending/lost-calls.ts';
 import type { OwedAnswers } from '../delivery/owed-answers.ts';
-import type { PingMethod } from '../own-requests.ts';
+import type { PingMethod } from '../leg-service.ts';
 import { peersOf, type PacedTask, type Pacer, type Turn } from '../pacer.ts';
 import { LEFT, PURPOSES, type Purpose, type PurposeRule } from './purposes.ts';
 
@@ -200,7 +200,7 @@ export class Liveness {
   }
 
   #send(check: Check): Turn {
-    const { owedAnswers, requests, writer } = this.#parts;
+    const { owedAnswers, legService, writer } = this.#parts;
     const { call, index, leg } = check;
     if (check.isWanted?.() === false) return skip(check);
     if (leg.aliveMs > check.askedMs) return skip(check, 'known');
@@ -210,7 +210,7 @@ export class Liveness {
     if (method === 'testing') return 'sent';
     if (method === undefined || this.deniesAll(leg)) return skip(check, 'cannotTell');
     if (!writer.prepareCSeq(call, index)) return 'later';
-    requests.ping(call, index, { method }, this.#responded.bind(this, check, method));
+    legService.ping(call, index, { method }, this.#responded.bind(this, check, method));
     return 'sent';
   }
 

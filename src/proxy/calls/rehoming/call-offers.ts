@@ -25,7 +25,7 @@ import type { Run } from '../operations/operation-run.ts';
 import type { OwnOffers } from '../operations/operation-slot.ts';
 import type { Operations } from '../operations/operations.ts';
 import type { OwedResponses } from '../delivery/owed-responses.ts';
-import type { OwnRequests } from '../own-requests.ts';
+import type { LegService } from '../leg-service.ts';
 import type { Pacer, Turn } from '../pacer.ts';
 import type { GatewayPods } from '../../cluster/reach/gateway-pods.ts';
 import type { MeshView } from '../../cluster/mesh-view.ts';
@@ -59,7 +59,7 @@ export interface CallOfferParts {
   readonly queued: { legs: number };
   readonly siteReach: SiteReach;
   readonly reached: ReachedPeers;
-  readonly requests: OwnRequests;
+  readonly legService: LegService;
   readonly runtime: Runtime;
   readonly silentEndpoints: SilentEndpoints;
   readonly writer: CallWriter;
@@ -232,7 +232,7 @@ export class CallOffers implements OwnOffers {
   }
 
   #perform(effect: RehomeEffect): void {
-    const { pacer, requests, writer } = this.#parts;
+    const { pacer, legService, writer } = this.#parts;
     const call = this.#call;
     switch (effect.type) {
       case 'request':
@@ -240,7 +240,7 @@ export class CallOffers implements OwnOffers {
         this.#send(effect);
         return;
       case 'ack':
-        requests.acknowledge(call, effect.leg, effect.text);
+        legService.acknowledge(call, effect.leg, effect.text);
         return;
       case 'reply':
         this.#reply(effect);
@@ -296,13 +296,13 @@ export class CallOffers implements OwnOffers {
   }
 
   #send(effect: RehomeEffect & { type: 'request' }): void {
-    const { gateways, lostCalls, media, mesh, reached, requests, runtime, silentEndpoints } = this.#parts;
+    const { gateways, lostCalls, media, mesh, reached, legService, runtime, silentEndpoints } = this.#parts;
     const { leg, method, cseq } = effect;
     const call = this.#call;
     const sentOn = call.record.legs[leg];
     const gateway = gateways.registered.podFor(sentOn.target);
 
-    requests.open(call, leg, effect, {
+    legService.open(call, leg, effect, {
       isSuperseded: () => REHOMES.has(method) && this.#job.legs[leg].cseq > cseq,
       response: (message, flow, credentials) => {
         if (isReplaced(call.record, leg, sentOn)) return;
@@ -321,7 +321,7 @@ export class CallOffers implements OwnOffers {
           // The transaction lasts another 32 s, and must not keep the job and its messages in memory.
           const { ack } = this.#job.legs[leg];
           if (method === 'INVITE' && ack?.cseq === cseq)
-            requests.acknowledgeRepeats(call, leg, effect.branch, ack.text);
+            legService.acknowledgeRepeats(call, leg, effect.branch, ack.text);
         });
       },
       failed: (flow, cause) => {

@@ -20,7 +20,7 @@ import { flowTo, type Flow } from '../../transport/flow.ts';
 import type { Listeners } from '../../transport/listeners.ts';
 import type { Liveness } from '../liveness/liveness.ts';
 import { cancelReinvite, MistakenInvite } from '../mistaken-invite.ts';
-import type { OwnRequest, OwnRequests, OwnRequestUser } from '../own-requests.ts';
+import type { OwnRequest, LegService, OwnRequestUser } from '../leg-service.ts';
 import { peersOf, type Pacer, type Turn } from '../pacer.ts';
 
 /** How many re-INVITEs a callee gets at most, if it challenges them or is still busy with the first INVITE. */
@@ -42,7 +42,7 @@ export interface InheritedCalleeParts {
   readonly nextHops: NextHops;
   readonly pacer: Pacer;
   readonly reconnections: Reconnections;
-  readonly requests: OwnRequests;
+  readonly legService: LegService;
   readonly transactions: Transactions;
   readonly wheel: TimingWheel;
 }
@@ -155,12 +155,12 @@ export class InheritedCallee {
    * Sends an ACK, which stops the retransmissions of a 2xx. By default, it acknowledges the 2xx to the first INVITE.
    */
   acknowledge(cseq: number = this.mayHaveDialog ? this.firstCSeq : 0): void {
-    if (cseq > 0) this.#parts.requests.acknowledge(this.#record, 1, { cseq });
+    if (cseq > 0) this.#parts.legService.acknowledge(this.#record, 1, { cseq });
   }
 
   /** Acknowledges the repeat of a 2xx that has been passed on to the caller. */
   acknowledgeRepeat(success: SipMessage): void {
-    this.#parts.requests.acknowledgeInstead(this.#record, 1, success);
+    this.#parts.legService.acknowledgeInstead(this.#record, 1, success);
   }
 
   /** Stops asking the callee, without ending its dialogs. A re-INVITE that rings is cancelled, since no other pod can do that. */
@@ -179,7 +179,7 @@ export class InheritedCallee {
     if (open.size === 0) done?.();
     for (const tag of [...open]) {
       const fork: EditableRecord = { ...this.#record, legs: [caller, answeredLeg(callee, tag)] };
-      this.#parts.requests.endFork(fork, this.firstCSeq, () => {
+      this.#parts.legService.endFork(fork, this.firstCSeq, () => {
         if (open.delete(tag) && open.size === 0) done?.();
       });
       // Each BYE gets its own CSeq, since a callee that looks only at the Call-ID must not get one CSeq twice.
@@ -188,7 +188,7 @@ export class InheritedCallee {
   }
 
   #stopRinging(): void {
-    if (this.#ringsFor) cancelReinvite(this.#parts.requests, this.#record, this.#ringsFor);
+    if (this.#ringsFor) cancelReinvite(this.#parts.legService, this.#record, this.#ringsFor);
     this.#ringsFor = undefined;
   }
 
@@ -270,7 +270,7 @@ export class InheritedCallee {
     const isRinging = status > 100 && status < 200;
     if (status >= 200) this.#ringsFor = undefined;
     if (!this.isOpen) {
-      if (isRinging) cancelReinvite(this.#parts.requests, this.#record, invite);
+      if (isRinging) cancelReinvite(this.#parts.legService, this.#record, invite);
       return;
     }
     if (status > 100 && status < 300 && toTag !== '') {
@@ -294,7 +294,7 @@ export class InheritedCallee {
     const record = this.#record;
     const watched =
       this.#cancel && !whole ? new MistakenInvite(this.#parts, { record, invite, user, mistaken }) : user;
-    this.#parts.requests.open(record, 1, invite, watched);
+    this.#parts.legService.open(record, 1, invite, watched);
   }
 
   /**
@@ -302,7 +302,7 @@ export class InheritedCallee {
    * but answers an UPDATE with 500. In a live dialog, a 500 would have a Retry-After (RFC 3311 §5.2).
    */
   #askByUpdate({ edit }: CalleeQuestion, denied: () => void): void {
-    const { listeners, requests } = this.#parts;
+    const { listeners, legService } = this.#parts;
     const record = this.#record;
     const [, callee] = record.legs;
     const hop = listeners.newHop(callee.listener, callee.transport);
@@ -322,7 +322,7 @@ export class InheritedCallee {
       branch: hop.branch,
       isPrivate: this.#isPrivate,
     };
-    requests.open(record, 1, request, { response, failed: () => undefined });
+    legService.open(record, 1, request, { response, failed: () => undefined });
   }
 }
 

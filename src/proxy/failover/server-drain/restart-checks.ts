@@ -7,7 +7,7 @@ import type { Call } from '../../calls/call.ts';
 import type { Answer } from '../../calls/liveness/cross-check.ts';
 import type { Liveness, Question } from '../../calls/liveness/liveness.ts';
 import type { LostCalls } from '../../calls/ending/lost-calls.ts';
-import type { PingMethod } from '../../calls/own-requests.ts';
+import type { PingMethod } from '../../calls/leg-service.ts';
 import type { ServerCalls } from '../../calls/server-calls.ts';
 import type { Server } from '../../routing/targets/server.ts';
 import type { Servers } from '../../routing/targets/servers.ts';

@@ -12,7 +12,7 @@ import type { CallWriter } from '../../calls/call-writer.ts';
 import { Forks } from '../../calls/ringing/forks.ts';
 import { InviteAttempt } from '../../calls/ringing/invite-attempt.ts';
 import type { Run } from '../../calls/operations/operation-run.ts';
-import type { OwnRequests } from '../../calls/own-requests.ts';
+import type { LegService } from '../../calls/leg-service.ts';
 import type { CallsServices } from '../../calls/services.ts';
 import { allowingTransfers } from '../../calls/transferred-calls.ts';
 import type { StalledPods } from '../../cluster/stalled-pods.ts';
@@ -47,7 +47,7 @@ export interface ServerInviteParts {
   readonly knownTargets: KnownTargets;
   readonly listeners: Listeners;
   readonly newPickUpCheck: CallsServices['newPickUpCheck'];
-  readonly requests: OwnRequests;
+  readonly legService: LegService;
   readonly runtime: Runtime;
   readonly stalled: StalledPods;
   readonly transactions: Transactions;
@@ -74,7 +74,7 @@ export class ServerInvite {
   constructor(parts: ServerInviteParts, start: InviteStart) {
     this.#parts = parts;
     this.start = start;
-    this.#forks = new Forks(parts.requests);
+    this.#forks = new Forks(parts.legService);
     this.#logIn = new LogIn(parts.credentials);
   }
 

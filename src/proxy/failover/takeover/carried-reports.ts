@@ -7,7 +7,7 @@ import { BOTH_LEGS, type Call } from '../../calls/call.ts';
 import type { CallCloser } from '../../calls/ending/call-closer.ts';
 import type { Calls } from '../../calls/call-table.ts';
 import type { CallWriter } from '../../calls/call-writer.ts';
-import type { OwnRequests } from '../../calls/own-requests.ts';
+import type { LegService } from '../../calls/leg-service.ts';
 import type { MeshView } from '../../cluster/mesh-view.ts';
 import type { SiteReach } from '../../cluster/reach/site-reach.ts';
 import type { CallTakeover } from './call-takeover.ts';
@@ -20,7 +20,7 @@ export interface CarriedReportParts {
   readonly mesh: MeshView;
   readonly owners: OwnerChanges;
   readonly siteReach: SiteReach;
-  readonly requests: OwnRequests;
+  readonly legService: LegService;
   readonly writer: CallWriter;
 }
 
@@ -83,13 +83,13 @@ export class CarriedReports {
 
   /** For a call that has ended here, sends BYE to the endpoints that no BYE could reach during the partition. */
   #endConfined(carried: EditableRecord): void {
-    const { mesh, requests, siteReach } = this.#parts;
+    const { mesh, legService, siteReach } = this.#parts;
     const epoch = mesh.ownerOf(carried.shard)?.epoch ?? carried.epoch;
     for (const leg of BOTH_LEGS) {
       // Skips ahead in CSeq, since the numbers that this pod has used were forgotten with the call.
       skipLostMove(carried.legs[leg]);
       if (carried.hangUp?.by !== leg && siteReach.isConfined(carried.legs[leg]))
-        requests.hangUp({ ...carried, epoch }, leg);
+        legService.hangUp({ ...carried, epoch }, leg);
     }
   }
 }

@@ -170,7 +170,7 @@ describe("a large re-INVITE of the pod's own", () => {
     Object.assign(record.legs[0], { peer }, leg);
     const ignore = (): undefined => undefined;
     const request = { method: 'INVITE', branch: 'z9hG4bKone', text: large(invite()) };
-    pod.pod.requests.open(record, 0, request, { response: ignore, failed: ignore });
+    pod.pod.legService.open(record, 0, request, { response: ignore, failed: ignore });
     return pod;
   }
 

@@ -2,7 +2,7 @@ import { execFile } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { expect, jest, test } from '@jest/globals';
-import { OwnRequests } from '../../../../src/proxy/calls/own-requests.ts';
+import { LegService } from '../../../../src/proxy/calls/leg-service.ts';
 import { Rehoming } from '../../../../src/proxy/calls/rehoming/rehoming.ts';
 import { newSpecimens } from '../../../../src/proxy/warm-up/specimens.ts';
 import { fakeRuntime, ManualClock } from '../fakes.ts';
@@ -16,7 +16,7 @@ test('specimens survive all timeouts and a full garbage collection, and set no t
 
 test('specimens include acknowledged re-INVITEs and calls that are being re-homed, even on a slow machine', () => {
   const begin = jest.spyOn(Rehoming.prototype, 'begin');
-  const acknowledged = jest.spyOn(OwnRequests.prototype, 'acknowledgeRepeats');
+  const acknowledged = jest.spyOn(LegService.prototype, 'acknowledgeRepeats');
   let nowMs = 0;
   const runtime = { ...fakeRuntime(new ManualClock()), monotonicMs: () => (nowMs += 50) };
   newSpecimens(runtime, { body: 'Outbound', method: 'Reinvite' });

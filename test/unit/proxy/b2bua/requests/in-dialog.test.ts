@@ -180,7 +180,7 @@ test('an endpoint behind NAT is sent requests where its own last one came from',
   const source = { ...CALLER, address: '198.51.100.7', port: 40_000 };
   const request = callersRequest(call, 'INFO', 200).replace(';branch', ';rport;branch');
   pod.receive(request, source);
-  pod.pod.requests.hangUp(call.record, 0);
+  pod.pod.legService.hangUp(call.record, 0);
   expect(pod.sent.at(-1)).toMatchObject({ flow: source, text: expect.stringMatching(/^BYE sip:alice@192/) });
 });
 

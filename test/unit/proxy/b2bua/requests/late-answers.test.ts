@@ -15,16 +15,16 @@ test.each<[string, Partial<Leg>]>([
 ])('a callee %s gets the same requests after the end of its call as with the whole record', (_name, leg) => {
   const pod = new TestPod();
   jest.spyOn(pod.runtime.random, 'hex').mockReturnValue('0');
-  const { requests } = pod.pod;
+  const { legService } = pod.pod;
   const record = pod.newRecord();
   const { remoteTag } = Object.assign(record.legs[1], leg);
   const repeat = message(buildResponse(INVITE, 200, { toTag: remoteTag }));
   const fork = message(buildResponse(INVITE, 200, { toTag: 'fork' }));
-  requests.acknowledge(record, 1, repeat);
-  new Forks(requests).end(record, fork);
+  legService.acknowledge(record, 1, repeat);
+  new Forks(legService).end(record, fork);
   const expected = pod.sent.splice(0);
 
-  const late = new LateAnswers(record, requests, new Forks(requests));
+  const late = new LateAnswers(record, legService, new Forks(legService));
   late.response(repeat);
   late.response(fork);
 
@@ -46,10 +46,10 @@ test('keeps what leases, credentials, rewrites and reconnections need', () => {
   };
   const record = new TestPod().newRecord(call);
   Object.assign(record.legs[1], callee);
-  const requests = { acknowledge: jest.fn(), endFork: jest.fn() };
+  const legService = { acknowledge: jest.fn(), endFork: jest.fn() };
 
-  const late = new LateAnswers(record, requests, new Forks(requests));
+  const late = new LateAnswers(record, legService, new Forks(legService));
   late.response(message(buildResponse(INVITE, 200, { toTag: 'fork' })));
 
-  expect(requests.endFork.mock.calls).toMatchObject([[{ ...call, legs: [{}, callee] }, INVITE.cseq]]);
+  expect(legService.endFork.mock.calls).toMatchObject([[{ ...call, legs: [{}, callee] }, INVITE.cseq]]);
 });

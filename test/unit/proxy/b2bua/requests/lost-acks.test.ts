@@ -122,7 +122,7 @@ test('the ACK for a connection that another pod no longer has goes the other way
   const { call } = phones.talk();
   phones.mesh.setAlive('b');
   Object.assign(call.record.legs[1], { transport: 'TCP', connectedTo: 'b' });
-  phones.pod.requests.acknowledge(call.record, 1, { cseq: 7 });
+  phones.pod.legService.acknowledge(call.record, 1, { cseq: 7 });
   const { text } = phones.mesh.sent.findLast((sent) => sent.message.kind === 'emit').message;
   phones.pod.inbox.deliver('b', { kind: 'unsent', key: clientKey(message(text)) });
   phones.clock.advance(10);

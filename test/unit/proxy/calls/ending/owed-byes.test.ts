@@ -8,7 +8,7 @@ test('a BYE beyond the share of memory is sent but not kept, until an earlier on
     const record = pod.newRecord();
     let isSettled = false;
     record.legs[0].userAgent = 'x'.repeat(0.4 * MEMORY_SHARES.owedByes);
-    pod.pod.requests.hangUp(record, 1, { settled: () => (isSettled = true) });
+    pod.pod.legService.hangUp(record, 1, { settled: () => (isSettled = true) });
     return !isSettled;
   };
   expect([isKept(), isKept(), isKept()]).toEqual([true, true, false]);

@@ -124,10 +124,10 @@ test('a call whose endpoint hangs up while it is re-homed is not lost', () => {
 });
 
 test('sockets and timers are served while many requests are sent', () => {
-  const { requests } = pod.pod;
+  const { legService } = pod.pod;
   const rehoming = pod.pod.rehoming;
-  const open = requests.open.bind(requests);
-  jest.spyOn(requests, 'open').mockImplementation((...request) => {
+  const open = legService.open.bind(legService);
+  jest.spyOn(legService, 'open').mockImplementation((...request) => {
     pod.clock.sleep(2);
     open(...request);
   });

@@ -56,7 +56,7 @@ beforeEach(() => {
   const { calls: table } = pod.pod;
   onByes = () => undefined;
   leaving = pod.pod.leaving;
-  jest.spyOn(pod.pod.requests, 'hangUp').mockImplementation((_record, _leg, { tried }) => {
+  jest.spyOn(pod.pod.legService, 'hangUp').mockImplementation((_record, _leg, { tried }) => {
     endedAfter ??= seconds();
     onByes();
     if (pod.mesh.silent.length === 0 && !pod.mesh.view.isRemoved) tried();

@@ -234,7 +234,7 @@ describe('Trace 147: two servers of a trunk have the same name', () => {
   });
 
   test('a BYE that one denies reaches the other when it connects', () => {
-    pod.pod.requests.hangUp(call, 1);
+    pod.pod.legService.hangUp(call, 1);
     answer(FARM, 481, { port: 50_001 });
     pod.clock.advance(60_000);
     connect(50_002);

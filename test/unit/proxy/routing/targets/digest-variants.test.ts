@@ -110,7 +110,7 @@ describe('auth-int', () => {
 
   test("covers the empty body of the pod's own BYE, which also answers a proxy", () => {
     newPod();
-    pod.pod.requests.hangUp(pod.addCall({ epoch: EPOCH }).record, 1);
+    pod.pod.legService.hangUp(pod.addCall({ epoch: EPOCH }).record, 1);
     const bye = challenged('BYE', 407, [...headers, [H.ProxyAuthenticate, digest('proxy')]]);
     expect([H.Authorization, H.ProxyAuthorization].map((id) => isRight(bye, bye.get(id)))).toEqual([
       true,

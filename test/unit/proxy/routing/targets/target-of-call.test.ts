@@ -54,7 +54,7 @@ function callTo(targets: object[], headers: [string, string][]): DialogRecord {
 /** Another pod hangs up, and is challenged. Returns where the BYE went, and the user that logged in. */
 function hangUp(targets: object[], record: DialogRecord, leg: LegIndex): { flow?: Flow; user?: string } {
   const next = newPod(targets);
-  next.pod.requests.hangUp(record, leg);
+  next.pod.legService.hangUp(record, leg);
   const [bye] = next.sent;
   const headers: [string, string][] = [['WWW-Authenticate', 'Digest realm="r", nonce="n"']];
   if (bye) next.receive(buildResponse(message(bye.text), 401, { headers }), bye.flow);

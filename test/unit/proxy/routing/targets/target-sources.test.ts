@@ -189,7 +189,7 @@ describe('the password of a target', () => {
     test('for a request of the next owner', () => {
       const { record } = callIn(newPod(targets), { address, route });
       const next = newPod(targets);
-      next.pod.requests.hangUp(decodeRecord(encodeRecord(record)), 0);
+      next.pod.legService.hangUp(decodeRecord(encodeRecord(record)), 0);
       expect(givesPassword(next)).toBe(isUsed);
     });
 

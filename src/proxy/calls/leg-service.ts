@@ -1,5 +1,4 @@
-// Writes and sends the requests that the pod originates within a dialog: re-INVITEs, UPDATEs, ACKs, BYEs and checks. It
-// finds the path to the endpoint, and works out the credentials for challenges.
+// The one service that speaks on a leg.
 
 import { takeCSeq } from '../../dialog/messages/epoch-cseq.ts';
 import { viaOver, type Hop } from '../../dialog/addresses/hop.ts';
@@ -78,7 +77,7 @@ export interface OwnRequestUser {
   isSuperseded?(): boolean;
 }
 
-export interface OwnRequestsParts extends OwedByesParts {
+export interface LegServiceParts extends OwedByesParts {
   readonly credentials: Credentials;
   readonly knownTargets: KnownTargets;
   readonly listeners: Listeners;
@@ -88,11 +87,11 @@ export interface OwnRequestsParts extends OwedByesParts {
 }
 
 /** Sends requests of the pod's own inside dialogs, as their far endpoint would. */
-export class OwnRequests {
-  readonly #parts: OwnRequestsParts;
+export class LegService {
+  readonly #parts: LegServiceParts;
   readonly #byes: OwedByes;
 
-  constructor(parts: OwnRequestsParts) {
+  constructor(parts: LegServiceParts) {
     this.#byes = new OwedByes(parts, this.#sendBye.bind(this, []));
     this.#parts = parts;
   }
@@ -278,20 +277,20 @@ function flowThrough(pod: string, leg: Leg, { address, port }: Flow): Flow {
 
 /** Sends an ACK again for each 2xx. It is a class because it stays for 32 s, and closures take several times the memory. */
 class RepeatedAck implements ClientUser {
-  readonly #requests: OwnRequests;
+  readonly #legService: LegService;
   readonly #record: EditableRecord;
   readonly #leg: LegIndex;
   readonly #ack: string;
 
-  constructor(requests: OwnRequests, record: EditableRecord, leg: LegIndex, ack: string) {
-    this.#requests = requests;
+  constructor(legService: LegService, record: EditableRecord, leg: LegIndex, ack: string) {
+    this.#legService = legService;
     this.#record = record;
     this.#leg = leg;
     this.#ack = ack;
   }
 
   response(): void {
-    this.#requests.acknowledge(this.#record, this.#leg, this.#ack);
+    this.#legService.acknowledge(this.#record, this.#leg, this.#ack);
   }
 
   unusable(): void {
