@@ -14,6 +14,7 @@ import { isSameUri, parseReplaces, uriOf, uriParams, type SipMessage } from '../
 import { limitKeyOf } from '../base/accounts/accounts.ts';
 import { EDIT, ENTER } from '../base/edit-key.ts';
 import type { Runtime } from '../base/runtime.ts';
+import type { Leases } from './call-rights.ts';
 import { Call, type CallEvents } from './call.ts';
 import type { CallPhase, PhaseName } from './call-phase.ts';
 import type { ServerCalls } from './server-calls.ts';
@@ -38,10 +39,11 @@ export class CallTable {
   #bytes = 0;
   #copyBytes = 0;
 
-  constructor(runtime: Runtime, serverCalls: ServerCalls) {
+  constructor(runtime: Runtime, serverCalls: ServerCalls, leases: Leases) {
     this.#runtime = runtime;
     this.#serverCalls = serverCalls;
     this.#events = {
+      leases,
       rejected: this.#reportRejected,
       changed: (call) => {
         this.#changed(call);

@@ -13,6 +13,7 @@ import { Outbox } from '../transactions/outbox.ts';
 import type { TransactionAccount } from '../transactions/transaction-bytes.ts';
 import type { Flow } from '../transport/flow.ts';
 import { mayFollow, type CallPhase, type PhaseName } from './call-phase.ts';
+import { whyNot, type Action, type Leases, type Obstacle } from './call-rights.ts';
 import { ruleOf, type Activity, type Intent } from './operations/operation-rules.ts';
 import { OperationSlot } from './operations/operation-slot.ts';
 
@@ -68,8 +69,9 @@ export interface Repeats {
   release?: () => void;
 }
 
-/** What each call reports to the call table. */
+/** What each call reports to the call table, and what it needs from the pod. */
 export interface CallEvents {
+  readonly leases: Leases;
   /** The table of phases does not allow this phase after the current one. */
   rejected(call: Call, phase: PhaseName): void;
   /** The call has left the phase `from` for its current one. */
@@ -126,7 +128,7 @@ export class Call implements MediaCall {
    * have taken the call over, so requests wait for the lease. The next request clears the flag.
    */
   needsLease = false;
-  /** When this pod last lost the call, that was without a handover, so the next owner does not wait for this pod. */
+  /** When this pod last lost the call, that was without a handover, so the next owner does not wait for this pod. Features ask `may` instead. */
   isTakenOver = false;
   /** The routes and targets towards whose limits the call does not count. Written by `CallTable`. */
   exemptFrom: readonly string[] | undefined;
@@ -213,6 +215,16 @@ export class Call implements MediaCall {
     if (phase.name !== 'up' && phase.name !== 'ending') this.slot.clear();
     else this.slot.change?.notify();
     return true;
+  }
+
+  /** Whether this pod may do something with the call now. */
+  may(action: Action): boolean {
+    return whyNot(this.#events.leases, this, action) === undefined;
+  }
+
+  /** Why this pod may not do something with the call now; undefined if it may. */
+  whyNot(action: Action): Obstacle | undefined {
+    return whyNot(this.#events.leases, this, action);
   }
 
   /** Whether nothing is under way that `intent` has to wait for. */

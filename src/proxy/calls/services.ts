@@ -69,7 +69,7 @@ type Given = BaseServices &
 export function buildCalls(given: Given): CallsServices {
   const { routes, runtime, servers } = given;
   const serverCalls = new ServerCalls(servers);
-  const calls = new CallTable(runtime, serverCalls);
+  const calls = new CallTable(runtime, serverCalls, given);
   calls.onAdded(routes.completeRewrites.bind(routes));
   const parts = {
     ...given,

@@ -133,6 +133,7 @@ export function newCallTable(runtime: Runtime): CallTable {
     new ServerCalls(
       new Servers(runtime, { config: proxyConfig(), reach: loneReach(), runtime, sites: sitesOf() } as never),
     ),
+    {} as never,
   );
 }
 

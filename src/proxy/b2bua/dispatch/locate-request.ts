@@ -239,7 +239,7 @@ export class RequestLocator {
     token: ParsedToken | undefined,
     known: Call | undefined,
   ): RequestLocation {
-    if (!known || !this.#isHandledHere(known, request)) return this.#elsewhere(request, flow, token, known);
+    if (!known || !isHandledHere(known, request)) return this.#elsewhere(request, flow, token, known);
     return isFromEndpoint(known, request, flow, token) ? this.#handledHere(known, request) : STRANGER;
   }
 
@@ -294,23 +294,6 @@ export class RequestLocator {
   #handledHere(call: Call, { text }: SipMessage): RequestLocation {
     const fits = text.length <= this.#messageBytes || this.#parts.room.hasMemory();
     return fits ? { kind: 'call', call } : beyond('dialog_limit');
-  }
-
-  /** A call with an open exchange, or an ended one, stays with the pod that relayed it; any other is handled by the owner of its shard. */
-  #isHandledHere(call: Call, { method }: SipMessage): boolean {
-    const { phase, record } = call;
-    if (phase.name === 'ringing' || phase.name === 'ended') return true;
-    if (phase.name === 'finishing') return ENDS_EXCHANGE.has(method) || !isSuperseded(call);
-    return phase.name !== 'awaited' && this.#parts.mesh.isReady(record.shard) && !this.#isOutdated(call);
-  }
-
-  /**
-   * Whether another pod may have taken the call over by now (protocol §4): this process was paused until its lease ended, or an endpoint
-   * has rejected its CSeq. What waited must not be relayed with the CSeq numbers of the former owner.
-   */
-  #isOutdated({ needsLease, record }: Call): boolean {
-    const { mesh } = this.#parts;
-    return (needsLease || mesh.hasJustWoken()) && !mesh.mayAct(record.shard);
   }
 
   /**
@@ -412,12 +395,9 @@ export class RequestLocator {
   }
 }
 
-/**
- * Whether the next owner acts for a call without waiting for this pod. It cannot for a subscription that is still
- * early, since it has no copy of that.
- */
-function isSuperseded({ isTakenOver, needsLease, record }: Call): boolean {
-  return needsLease || (isTakenOver && record.state !== 'early');
+function isHandledHere(call: Call, { method }: SipMessage): boolean {
+  const obstacle = call.whyNot('take');
+  return obstacle === undefined || (obstacle === 'takenOver' && ENDS_EXCHANGE.has(method));
 }
 
 /** The location of a request whose dialog does not exist: it gets 481, or is dropped if it is an ACK. */

@@ -116,7 +116,7 @@ export class AgentOffers {
       if (answer !== undefined && !connectsCodecs(call.record, offer, answer)) {
         this.#refuse(received, 488, 'the media relay cannot connect its codecs with that of the server');
         media.restore(call);
-      } else if (!mayAnswer(call)) {
+      } else if (!call.may('answerOffer')) {
         this.#refuse(received, 491, 'the call has left this pod');
       } else {
         writer.edit(call, (record) => {
@@ -133,7 +133,7 @@ export class AgentOffers {
     const { call, from, server } = received;
     const { request } = server;
     const hop = listeners.hop(call.record.legs[from].listener, call.record.legs[from].transport);
-    if (!hop || !mayAnswer(call)) {
+    if (!hop || !call.may('answerOffer')) {
       this.#refuse(received, hop ? 491 : 503, 'the call has left this pod');
       return;
     }
@@ -170,9 +170,4 @@ export class AgentOffers {
     );
     transactions.respond(server, status, buildResponse(request, status));
   }
-}
-
-/** A pod that has lost a call must not answer an offer, since its Contact would undo the re-home. */
-function mayAnswer({ isTakenOver, phase: { name } }: Call): boolean {
-  return name === 'finishing' ? !isTakenOver : name !== 'ended' && name !== 'relayed';
 }

@@ -6,7 +6,6 @@ import type { Runtime } from '../../base/runtime.ts';
 import { BOTH_LEGS, type Call } from '../../calls/call.ts';
 import type { Calls } from '../../calls/call-table.ts';
 import type { CallWriter } from '../../calls/call-writer.ts';
-import type { MeshView } from '../../cluster/mesh-view.ts';
 import type { MediaSessions } from '../../media/media-sessions.ts';
 import type { KnownTargets } from '../../transport/known-targets.ts';
 import { RepeatedTask } from '../../../runtime/repeated-task.ts';
@@ -24,7 +23,6 @@ export interface AgentSoundsParts {
   readonly calls: Calls;
   readonly knownTargets: KnownTargets;
   readonly media: MediaSessions;
-  readonly mesh: MeshView;
   readonly runtime: Runtime;
   readonly writer: CallWriter;
 }
@@ -55,7 +53,7 @@ export class AgentSounds {
   playKeys(call: Call, to: LegIndex, isRetry = false): void {
     const { media, runtime, writer } = this.#parts;
     const [key] = keysFor(call, to);
-    if (!key || this.#playing.has(call) || !this.#mayAct(call)) return;
+    if (!key || this.#playing.has(call) || !call.may('play')) return;
     const goOn = (isPlayed: boolean): void => {
       this.#playing.delete(call);
       const [first, ...keys] = keysFor(call, to);
@@ -98,11 +96,7 @@ export class AgentSounds {
   #needsSilence(call: Call, to: LegIndex): boolean {
     const { legs, state, transfer } = call.record;
     if (!legs[to].firstOnly || state !== 'confirmed' || transfer?.leg === otherLeg(to)) return false;
-    return isHeld(legs[otherLeg(to)].sdpOriginal) && this.#mayAct(call);
-  }
-
-  #mayAct({ phase, record }: Call): boolean {
-    return phase.name === 'ringing' || (phase.name === 'up' && this.#parts.mesh.owns(record.shard));
+    return isHeld(legs[otherLeg(to)].sdpOriginal) && call.may('play');
   }
 }
 

@@ -265,11 +265,10 @@ export class InDialogExchange implements WaitingRequest {
   #send(sent: Written, flow: Flow, user: ClientUser): void {
     const { call, from, server } = this.#start;
     const { method } = server.request;
-    const { absent, mesh, transactions } = this.#parts;
+    const { absent, transactions } = this.#parts;
     const client = { transactions, wheel: this.#runtime.wheel };
     const isOffer = makesOffer(server.request);
-    const mayRetransmit = (): boolean =>
-      (!isOffer || this.#mayOffer()) && !mesh.hasLostLeaseInStall(call.record.shard);
+    const mayRetransmit = (): boolean => (!isOffer || this.#mayOffer()) && call.may('repeat');
     const request = {
       text: sent.text,
       method,
@@ -307,8 +306,7 @@ export class InDialogExchange implements WaitingRequest {
    * re-home, so the request is refused, and the sender tries again at the next owner.
    */
   #mayOffer(): boolean {
-    const { isTakenOver, phase } = this.#start.call;
-    if (!isTakenOver || phase.name !== 'finishing') return true;
+    if (this.#start.call.may('relayOffer')) return true;
     this.#runtime.wheel.set(0, () => {
       if (this.#start.server.tx.state !== 'accepted') this.interrupt();
     });
@@ -694,9 +692,9 @@ function reachesNextOwner({ call, from, server }: ExchangeStart): boolean {
 }
 
 /** Lets the outbox of a call wait a moment if this pod may have lost the call during a pause, and is about to learn that. */
-function awaitOwner({ mesh, runtime }: InDialogExchangeParts, { outbox, phase, record }: Call): void {
-  if (outbox.isWaiting || phase.name !== 'up' || !mesh.hasLostLeaseInStall(record.shard)) return;
-  outbox.after(
+function awaitOwner({ runtime }: InDialogExchangeParts, call: Call): void {
+  if (call.outbox.isWaiting || call.phase.name !== 'up' || call.may('repeat')) return;
+  call.outbox.after(
     (done) => runtime.wheel.set(OWNER_CHECK_MS, done),
     () => undefined,
   );

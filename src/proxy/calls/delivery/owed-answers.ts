@@ -62,7 +62,7 @@ export class OwedAnswers {
     const { mesh, legService, transactions } = this.#parts;
     const { record } = call;
     // After a stall, the 2xx is dropped: the next owner may have acknowledged it meanwhile, and if not, it comes again.
-    if (mesh.hasLostLeaseInStall(record.shard)) return true;
+    if (!call.may('repeat')) return true;
     const open = findOpen(record, from, 'INVITE', server.request.cseq);
     const isAcked = (open?.answer ?? '') === '';
     const isKnown = open !== undefined && !isBeingReplaced(call, from) && mesh.mayAct(record.shard);
@@ -160,10 +160,11 @@ export class OwedAnswers {
     });
   }
 
-  #send({ outbox, record, slot }: Call): void {
-    const { mesh, send, transactions } = this.#parts;
+  #send(call: Call): void {
+    const { send, transactions } = this.#parts;
+    const { outbox, record, slot } = call;
     // The 2xx itself may still wait in the outbox.
-    if (outbox.isWaiting || mesh.hasLostLeaseInStall(record.shard)) return;
+    if (outbox.isWaiting || !call.may('repeat')) return;
     for (const { answer, from, peer } of record.open) {
       // During a re-home, the re-home itself retransmits the 2xx of a former owner, with another Contact.
       if (answer === '' || transactions.respondAgain(answer) || slot.offers?.kind === 'rehome') continue;

@@ -6,7 +6,6 @@ import { noteUnattended } from '../../../dialog/record/last-alive.ts';
 import { otherLeg, type Leg, type LegIndex } from '../../../dialog/record/record.ts';
 import { formatReason, type Reason } from '../../../sip/index.ts';
 import { EDIT } from '../../base/edit-key.ts';
-import type { MeshView } from '../../cluster/mesh-view.ts';
 import type { SiteReach } from '../../cluster/reach/site-reach.ts';
 import type { Servers } from '../../routing/targets/servers.ts';
 import type { CallCloser, Ending } from './call-closer.ts';
@@ -41,7 +40,6 @@ export interface Rescuer {
 
 export interface LostCallParts {
   readonly closer: CallCloser;
-  readonly mesh: MeshView;
   readonly owedAnswers: OwedAnswers;
   readonly pacer: Pacer;
   readonly siteReach: SiteReach;
@@ -165,8 +163,8 @@ export class LostCalls {
    * has the 2xx (RFC 3261 §15), so the pod first retransmits the 2xx in place of a lost callee.
    */
   #takeAnswered(call: Call, loss: Loss): Turn {
-    const { mesh, owedAnswers } = this.#parts;
-    if (call.phase.name !== 'up' || !mesh.mayAct(call.record.shard)) return 'later';
+    const { owedAnswers } = this.#parts;
+    if (!call.may('act')) return 'later';
     if (loss.leg === 1 && owedAnswers.awaitsFirstAck(call)) {
       owedAnswers.repeat(call);
       return 'later';

@@ -166,11 +166,12 @@ export class CallTimers implements Deadlines {
   }
 
   perform(call: Call, nowMs: number): void {
-    const { callChecks, lostConnections, mediaWatch, mesh, phoneLegs, siteReach } = this.#parts;
+    const { callChecks, lostConnections, mediaWatch, phoneLegs, siteReach } = this.#parts;
     const { record } = call;
     phoneLegs.check(record);
-    if (record.media && mediaWatch.isSilent(call) && mesh.mayAct(record.shard)) this.#end(call, NO_MEDIA);
-    if (siteReach.isGivenUp(record)) this.#endAfterOutage(call);
+    if (record.media && mediaWatch.isSilent(call) && call.may('act')) this.#end(call, NO_MEDIA);
+    // No BYE is sent to the endpoints, since a site that seems dead may be alive after all (protocol §11).
+    if (siteReach.isGivenUp(record) && call.may('act')) this.#parts.closer.close(call, 'site_lost');
     if (call.phase.name !== 'up') return;
     lostConnections.checkAnswer(call, nowMs);
     if (this.#deadlineMs(record, nowMs) <= nowMs) this.#checkDeadlines(call, nowMs);
@@ -180,13 +181,12 @@ export class CallTimers implements Deadlines {
   }
 
   #checkDeadlines(call: Call, nowMs: number): void {
-    const { mesh } = this.#parts;
     const { record } = call;
     const owned = this.#owned.get(record.shard);
     // A call that was taken over after the round began waits for the next round.
     if (owned === undefined || owned.epoch < record.epoch) return;
-    if (mesh.mayAct(record.shard)) this.#act(call, owned.sinceMs, nowMs);
-    else if (!record.subscription && this.#parts.siteReach.mayRefresh(record)) this.#refreshDue(call, nowMs);
+    if (call.may('act')) this.#act(call, owned.sinceMs, nowMs);
+    else if (!record.subscription && call.may('refresh')) this.#refreshDue(call, nowMs);
   }
 
   #act(call: Call, ownedSinceMs: number, nowMs: number): void {
@@ -236,14 +236,6 @@ export class CallTimers implements Deadlines {
       this.#parts.lostConnections.repeatAck(call, leg);
       offersOf(call)?.moved(leg);
     }
-  }
-
-  /**
-   * Ends a call whose endpoint is in a dead site. No BYE is sent, since the site may be alive after all (protocol §11).
-   */
-  #endAfterOutage(call: Call): void {
-    const { closer, mesh } = this.#parts;
-    if (call.phase.name === 'up' && mesh.mayAct(call.record.shard)) closer.close(call, 'site_lost');
   }
 
   /**

@@ -9,7 +9,6 @@ import type { Answer } from '../liveness/cross-check.ts';
 import type { Liveness } from '../liveness/liveness.ts';
 import { KEEP_ALIVE } from '../liveness/purposes.ts';
 import type { LostCalls } from '../ending/lost-calls.ts';
-import type { MeshView } from '../../cluster/mesh-view.ts';
 import type { SilentEndpoints } from '../../routing/paths/silent-endpoints.ts';
 
 /** How long the ACK of a 2xx may take, in ms (RFC 3261 §13.3.1.4: 64*T1). */
@@ -26,7 +25,6 @@ export interface KeepAliveParts {
   /** Ends a call whose endpoint is silent. */
   readonly lost: (call: Call, ending: Ending) => void;
   readonly lostCalls: LostCalls;
-  readonly mesh: MeshView;
   /**
    * Sends a re-INVITE or UPDATE to a leg, and tells `done` whether its endpoint has responded. Returns false if the
    * request has to wait.
@@ -98,14 +96,14 @@ export class KeepAlive {
   }
 
   #answered(call: Call, leg: LegIndex, state: KeepAliveState, answer: Answer): void {
-    const { config, liveness, mesh } = this.#parts;
+    const { config, liveness } = this.#parts;
     const { misses = Infinity } = config.calls.keepAlive ?? {};
     // The result is outdated if the call has got another server meanwhile, which replaces its keep-alive states.
     if (call.keepAlive?.[leg] !== state) return;
     if (answer !== 'silent') {
       state.answers = !liveness.deniesAll(call.record.legs[leg]);
       noteAlive(state, state.atMs);
-    } else if (mesh.mayAct(call.record.shard)) {
+    } else if (call.may('act')) {
       // Silence towards a pod without the lease proves nothing about the endpoint.
       state.misses++;
       if (state.isHeard) noteAlive(state, this.#runtime.wallMs());
@@ -136,9 +134,8 @@ export class KeepAlive {
    * Ends the call of a silent endpoint, unless another pod reaches the endpoint, or it is heard while that pod tries.
    */
   #silent(call: Call, leg: LegIndex, state: KeepAliveState): void {
-    const { lost, lostCalls, mesh, silentEndpoints } = this.#parts;
-    if (call.phase.name !== 'up' || call.keepAlive?.[leg] !== state || !mesh.mayAct(call.record.shard))
-      return;
+    const { lost, lostCalls, silentEndpoints } = this.#parts;
+    if (!call.may('act') || call.keepAlive?.[leg] !== state) return;
     const silence = silentEndpoints.of(call.record, leg);
     if (silence === 'confirmed' && !lostCalls.serverGone(call, leg, 'silent')) lost(call, KEEP_ALIVE);
     if (silence !== 'open') return;

@@ -108,11 +108,9 @@ export class LostConnections {
   }
 
   #repeatAnswer(call: Call): void {
-    const { mesh, owedResponses } = this.#parts;
-    const { outbox, phase, record } = call;
-    const [first] = record.open;
-    if (first && phase.name === 'up' && !outbox.isWaiting && mesh.mayAct(record.shard))
-      owedResponses.copyToOtherPaths(call, 0, first.answer);
+    const [first] = call.record.open;
+    if (first && !call.outbox.isWaiting && call.may('act'))
+      this.#parts.owedResponses.copyToOtherPaths(call, 0, first.answer);
   }
 
   /**
@@ -162,9 +160,9 @@ export class LostConnections {
 
   /** Begins to re-home a leg that has lost its connection. Returns false if that has to wait. */
   #rehome(call: Call, leg: LegIndex): boolean {
-    const { mesh, rehoming, runtime } = this.#parts;
+    const { rehoming, runtime } = this.#parts;
     const { outbox, record } = call;
-    if (!call.isFreeFor('newConnection') || outbox.isWaiting || !mesh.mayAct(record.shard)) return false;
+    if (!call.isFreeFor('newConnection') || outbox.isWaiting || !call.may('act')) return false;
     const side = leg === 0 ? 'caller' : 'callee';
     runtime.decisions.aboutCall(
       record,

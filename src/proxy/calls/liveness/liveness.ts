@@ -9,7 +9,6 @@ import { otherLeg, type Leg, type LegIndex } from '../../../dialog/record/record
 import { EDIT, type Dialog } from '../../base/edit-key.ts';
 import { SilenceTimer } from '../../base/silence-timer.ts';
 import type { ClusterAddresses } from '../../cluster/cluster-addresses.ts';
-import type { MeshView } from '../../cluster/mesh-view.ts';
 import type { NextHops } from '../../routing/next-hop/next-hop.ts';
 import type { Call } from '../call.ts';
 import type { CallCloser, Ending } from '../ending/call-closer.ts';
@@ -70,7 +69,6 @@ export interface LivenessParts extends CheckMethodsParts {
   readonly closer: CallCloser;
   readonly lateByes: LateByes;
   readonly lostCalls: LostCalls;
-  readonly mesh: MeshView;
   readonly nextHops: NextHops;
   readonly owedAnswers: OwedAnswers;
   readonly pacer: Pacer;
@@ -99,11 +97,10 @@ export class Liveness {
   /**
    * Whether a leg may be checked now. A leg that is being re-homed may not, since it gets a re-INVITE or UPDATE anyway.
    */
-  mayAsk({ phase, record, slot }: Call, leg: LegIndex): boolean {
-    if (phase.name !== 'up' || record.subscription || slot.offers?.isDue(leg)) return false;
-    return (
-      !record.legs[leg].firstOnly && !hasReferrerLeft(record, leg) && this.#parts.mesh.mayAct(record.shard)
-    );
+  mayAsk(call: Call, leg: LegIndex): boolean {
+    const { record, slot } = call;
+    if (!call.may('act') || record.subscription || slot.offers?.isDue(leg)) return false;
+    return !record.legs[leg].firstOnly && !hasReferrerLeft(record, leg);
   }
 
   /**
@@ -151,11 +148,10 @@ export class Liveness {
    * `through` is another pod from whose address to ask.
    */
   probe(call: Call, index: LegIndex, question: Required<Omit<Question, 'priority'>>, through?: string): void {
-    const { mesh, pacer, writer } = this.#parts;
+    const { pacer, writer } = this.#parts;
     const run = (): Turn => {
       if (!question.isWanted()) return skip(question);
-      const isUp = call.phase.name === 'up' && mesh.mayAct(call.record.shard);
-      if (isUp && !writer.prepareCSeq(call, index)) return 'later';
+      if (call.may('act') && !writer.prepareCSeq(call, index)) return 'later';
       this.crossCheck(call, index, { through, done: question.done });
       return 'sent';
     };

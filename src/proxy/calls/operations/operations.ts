@@ -125,13 +125,12 @@ export class Operations {
    * the lease. It gets false once the call has left this pod, or `isWanted` returns false.
    */
   untilCopied(call: Call, isWanted: () => boolean, done: (isCopied: boolean) => void): void {
-    const { mesh, monotonicMs, wheel, writer } = this.#parts;
+    const { monotonicMs, wheel, writer } = this.#parts;
     const sinceMs = monotonicMs();
-    const isHere = (): boolean => isWanted() && (call.phase.name === 'up' || call.phase.name === 'ending');
-    const mayAct = (): boolean => isHere() && mesh.mayAct(call.record.shard);
+    const mayAct = (): boolean => isWanted() && call.may('conclude');
     const saved = (isSafe: boolean): void => {
       if (isSafe && mayAct() && !mayBePartitioned(this.#parts, call, sinceMs)) done(true);
-      else if (isHere()) wheel.set(RETRY_MS, save);
+      else if (isWanted() && (call.whyNot('conclude') ?? 'noLease') === 'noLease') wheel.set(RETRY_MS, save);
       else done(false);
     };
     const save = (): void => {

@@ -141,8 +141,7 @@ export class RehomedCall implements RequestWatcher {
     const { formerPod, outcome } = this.#legs[leg];
     const { status } = outcome;
     const through = formerPod !== undefined && mesh.isUp(formerPod) ? formerPod : undefined;
-    const isWanted = (): boolean =>
-      status === 481 || (through !== undefined && call.phase.name === 'up' && mesh.mayAct(call.record.shard));
+    const isWanted = (): boolean => status === 481 || (through !== undefined && call.may('act'));
     const done = (answer: Answer | undefined): void => {
       settle(answer === 'known' || (answer !== undefined && outcome.isPlanned && wasAlive(answer, status)));
     };

@@ -55,7 +55,7 @@ export class CallRecords implements RecordKind {
     );
     const epoch = this.#handedOver.get(shard) ?? -1;
     for (const call of lost) call.isTakenOver = call.record.epoch > epoch;
-    if (lost.some(({ isTakenOver }) => isTakenOver)) this.#parts.carried.lost(shard, lost);
+    if (lost.some(({ record }) => record.epoch > epoch)) this.#parts.carried.lost(shard, lost);
     callTakeover.forget(lost);
     callRelease.release(shard, lost);
   }
