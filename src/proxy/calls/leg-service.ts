@@ -1,8 +1,21 @@
-// The one service that speaks on a leg.
+// The one service that speaks on a leg. Features decide what to say, and this service keeps the rules of a dialog:
+//
+// 1. A message of an endpoint updates its leg: CSeq, flow, site and gateway (protocol §11 and §12).
+// 2. A response that completes an offer and answer leaves only when a standby has it (promise 2).
+// 3. A 2xx to an INVITE is repeated until its ACK, unless its author does that (RFC 3261 §13.3.1.4).
+// 4. A request takes the best path to its endpoint, gets credentials for a challenge, and is retransmitted only while
+//    the pod may do so.
+//
+// The service has no state of its own: all that it knows of a leg is in the record.
 
+import { isAckForPod } from '../../dialog/first-only/agent-legs.ts';
 import { takeCSeq } from '../../dialog/messages/epoch-cseq.ts';
-import { viaOver, type Hop } from '../../dialog/addresses/hop.ts';
+import { viaOver, type Hop, withBranch, type LegHop } from '../../dialog/addresses/hop.ts';
+import { forwardRequest, type ForwardedRequest } from '../../dialog/messages/forward-request.ts';
+import { forwardResponse, type Exchange } from '../../dialog/messages/forward-response.ts';
 import { buildLegRequest } from '../../dialog/messages/local-request.ts';
+import { applyRequest, applyResponse, type Applied } from '../../dialog/record/apply.ts';
+import { hasReferrerLeft } from '../../dialog/record/either-leg.ts';
 import {
   otherLeg,
   type DialogRecord,
@@ -10,15 +23,22 @@ import {
   type Leg,
   type LegIndex,
 } from '../../dialog/record/record.ts';
-import { H, type HeaderLine, type SipMessage } from '../../sip/index.ts';
-import { editableOf, type Dialog } from '../base/edit-key.ts';
+import { H, type HeaderLine, type SipMessage, MAGIC_COOKIE } from '../../sip/index.ts';
+import { editableOf, type Dialog, EDIT } from '../base/edit-key.ts';
+import type { Sites } from '../base/sites.ts';
 import type { Credentials } from '../routing/targets/credentials.ts';
 import type { NextHops } from '../routing/next-hop/next-hop.ts';
-import type { ClientUser } from '../transactions/handles.ts';
-import type { Transactions } from '../transactions/transactions.ts';
-import { flowTo, type Flow, type Send } from '../transport/flow.ts';
+import { LogIn } from '../routing/targets/log-in.ts';
+import type { ClientUser, ClientRequest, ServerHandle } from '../transactions/handles.ts';
+import { requestHash } from '../transactions/request-hash.ts';
+import { acceptsInvite } from '../transactions/responses.ts';
+import { flowTo, type Flow, sourceOf } from '../transport/flow.ts';
 import type { KnownTargets } from '../transport/known-targets.ts';
 import type { Listeners } from '../transport/listeners.ts';
+import type { CallWriter, Durability } from './call-writer.ts';
+import type { Call } from './call.ts';
+import { OwedAnswers, type OwedAnswerParts } from './delivery/owed-answers.ts';
+import type { OwedResponses } from './delivery/owed-responses.ts';
 import { withChangedLeg } from './liveness/invented-dialog.ts';
 import { OutgoingInvite, TIMER_C_MS } from './ringing/outgoing-invite.ts';
 import {
@@ -77,23 +97,173 @@ export interface OwnRequestUser {
   isSuperseded?(): boolean;
 }
 
-export interface LegServiceParts extends OwedByesParts {
+/** A request of the endpoint of leg `from`, with its transaction. */
+export interface LegTransaction {
+  readonly call: Call;
+  readonly from: LegIndex;
+  readonly server: ServerHandle;
+}
+
+/** A response for an endpoint, written out and applied to the record. */
+export interface LegResponse {
+  readonly status: number;
+  readonly text: string;
+  /** How the record is saved before the response leaves; not at all if left out. */
+  readonly durability?: Durability | undefined;
+  /** The pod has written the response itself, so no endpoint repeats it. */
+  readonly isOwn?: boolean;
+}
+
+/** The request of an endpoint as the other endpoint gets it, and what it has changed in the record. */
+export interface Forwarded extends ForwardedRequest {
+  readonly applied: Applied;
+}
+
+/** A request as it has come. `vias` are those that its responses need. */
+interface Arrival {
+  readonly flow: Flow;
+  readonly request: SipMessage;
+  readonly vias: readonly string[];
+}
+
+export interface LegServiceParts extends OwedByesParts, OwedAnswerParts {
   readonly credentials: Credentials;
   readonly knownTargets: KnownTargets;
   readonly listeners: Listeners;
   readonly nextHops: NextHops;
-  readonly send: Send;
-  readonly transactions: Transactions;
+  readonly owedResponses: OwedResponses;
+  readonly sites: Sites;
+  readonly writer: CallWriter;
 }
 
-/** Sends requests of the pod's own inside dialogs, as their far endpoint would. */
+/** Receives, responds and sends requests on the legs of calls. */
 export class LegService {
+  /** The 2xx responses that have no ACK yet. */
+  readonly answers: OwedAnswers;
   readonly #parts: LegServiceParts;
   readonly #byes: OwedByes;
 
   constructor(parts: LegServiceParts) {
+    this.answers = new OwedAnswers(parts, this);
     this.#byes = new OwedByes(parts, this.#sendBye.bind(this, []));
     this.#parts = parts;
+  }
+
+  /** Opens the transaction of a request inside a call. `from` is undefined if the request belongs to neither leg. */
+  serve(call: Call, from: LegIndex | undefined, request: SipMessage, flow: Flow): ServerHandle | undefined {
+    const { gateways, owedResponses, transactions } = this.#parts;
+    if (from === undefined) return transactions.openServer(request, flow, call.transactions);
+    const server = transactions.openServer(
+      request,
+      gateways.fromLeg(call.record.legs[from], flow),
+      call.transactions,
+    );
+    if (server && flow.via !== undefined) owedResponses.watch(call, from, server);
+    return server;
+  }
+
+  /** Applies a request to the record, and writes it for the other endpoint. `request` is its translation by a media relay, if any. */
+  forward({ call, from, server }: LegTransaction, request: SipMessage, hop: Hop): Forwarded {
+    const forwarded = forwardRequest(call[EDIT], from, request, hop);
+    const applied = this.#apply(call, from, { flow: server.flow, request, vias: request.vias }, forwarded);
+    return { ...forwarded, applied, text: this.#withOwnAllow(call, otherLeg(from), request, forwarded.text) };
+  }
+
+  /** Applies the ACK of a 2xx to the record, and passes it on along `onward` unless the other endpoint needs none. */
+  forwardAck(call: Call, from: LegIndex, { flow, request }: Omit<Arrival, 'vias'>, onward: Flow): void {
+    const { listeners, send, writer } = this.#parts;
+    const hop = listeners.hop(onward.listener, onward.transport);
+    if (!hop) return;
+    if (from === 0) this.answers.noteAck(call);
+    // The branch is derived from the received ACK, so that the receiver recognises a retransmission (RFC 3261 §16.11).
+    const forwarded = forwardRequest(
+      call[EDIT],
+      from,
+      request,
+      withBranch(hop, MAGIC_COOKIE + requestHash(request)),
+    );
+    const applied = this.#apply(call, from, { flow, request, vias: [] }, forwarded);
+    call.slot.offers?.reached(from, request);
+    writer.saveApplied(call, applied, () => {
+      const { record } = call;
+      if (!isAckForPod(record, from, request) && !hasReferrerLeft(record, otherLeg(from)))
+        send(onward, forwarded.text);
+      if (call.repeats) this.answers.review(call);
+    });
+  }
+
+  /** Applies a response to the record, and writes it for the endpoint of leg `to`, which has sent the request. */
+  forwardResponse(
+    call: Call,
+    to: LegIndex,
+    exchange: Exchange,
+    hop: LegHop,
+  ): { text: string; applied: Applied } {
+    const relayed = forwardResponse(call[EDIT], otherLeg(to), exchange, hop);
+    const text = this.#withOwnAllow(call, to, exchange.response, relayed);
+    call.noteChange();
+    return {
+      text,
+      applied: applyResponse(call[EDIT], otherLeg(to), exchange, {
+        text,
+        nowMs: this.#parts.runtime.wallMs(),
+      }),
+    };
+  }
+
+  /** The endpoint of a leg has responded to a request that has left along this flow. */
+  noteResponse(dialog: Dialog, leg: LegIndex, flow: Flow, response: SipMessage): void {
+    this.#parts.gateways.noteResponse(editableOf(dialog).legs[leg], flow, response);
+  }
+
+  /** Sends an endpoint a response, once the record is as durable as the response needs. `then` follows it. */
+  respond({ call, from, server }: LegTransaction, response: LegResponse, then?: () => void): void {
+    const { gateways, runtime, sites, transactions, writer } = this.#parts;
+    const { durability, isOwn = false, status, text } = response;
+    const { method } = server.request;
+    const needsAck = durability === 'answer' && acceptsInvite({ method, status });
+    if (!isOwn) gateways.noteOwnResponse(call[EDIT].legs[from], server.flow, { method, status });
+    if (durability === 'answer' && sites.exist) call[EDIT].negotiatedMs = runtime.wallMs();
+    const send = (): void => {
+      transactions.respond(server, status, text);
+      if (needsAck && isOwn) this.answers.repeat(call);
+      then?.();
+    };
+    if (durability) writer.save(call, durability, send);
+    else send();
+    if (needsAck && !isOwn) this.answers.sent(call, from, server.flow);
+  }
+
+  /** What answers the challenges to one forwarded request, so that its sender does not see them. */
+  newLogIn(): LogIn {
+    return new LogIn(this.#parts.credentials);
+  }
+
+  /** Sends a forwarded request to the other endpoint, and passes a CANCEL of it on. */
+  passOn(
+    { call, from, server }: LegTransaction,
+    sent: Pick<ClientRequest, 'branch' | 'flow' | 'mayRetransmit' | 'text'>,
+    user: ClientUser,
+  ): void {
+    const { runtime, transactions } = this.#parts;
+    const { method } = server.request;
+
+    const request = {
+      text: sent.text,
+      method,
+      branch: sent.branch,
+      flow: sent.flow,
+      account: call.transactions,
+      leg: call.record.legs[otherLeg(from)],
+      mayRetransmit: () => sent.mayRetransmit?.() !== false && call.may('repeat'),
+    };
+    if (method !== 'INVITE') {
+      transactions.openClient(request, user);
+      return;
+    }
+    const invite = new OutgoingInvite({ transactions, wheel: runtime.wheel }, request, TIMER_C_MS);
+    server.cancel = (cancel) => invite.cancel(cancel.all(H.Reason));
+    invite.send(user);
   }
 
   /** Sends a finished request to a leg's endpoint, and retransmits it only while the pod may act for the call. */
@@ -225,8 +395,30 @@ export class LegService {
     this.hangUp(fork, 1, { tried: done, isPrivate: true });
   }
 
+  #apply(call: Call, from: LegIndex, { flow, request, vias }: Arrival, forwarded: ForwardedRequest): Applied {
+    const { gateways, mesh } = this.#parts;
+    const record = call[EDIT];
+    const { connectedTo, isAside, peer, receiver, transport } = sourceOf(flow, record.legs[from], mesh);
+    if (!isAside) gateways.noteRequest(record.legs[from], flow);
+    call.noteChange();
+    return applyRequest(record, from, request, {
+      ...forwarded,
+      vias,
+      connectedTo,
+      isAside,
+      peer,
+      receiver,
+      transport,
+    });
+  }
+
+  /** Adds the pod's support for transfers to a message that has an Allow header, since an endpoint goes by the last Allow that it has got. */
+  #withOwnAllow(call: Call, to: LegIndex, given: SipMessage, text: string): string {
+    return given.has(H.Allow) ? allowingTransfers(this.#parts.knownTargets, call, to, text) : text;
+  }
+
   #openAt(flow: Flow, record: DialogRecord, request: OwnRequest, user: OwnRequestUser): void {
-    const { credentials, siteReach, transactions } = this.#parts;
+    const { credentials, runtime, siteReach, transactions } = this.#parts;
     const response = (message: SipMessage): void => {
       const answer = credentials.answer(message, { text: request.text, flow });
       user.response(message, flow, answer === 'refused' ? undefined : answer);
@@ -248,7 +440,8 @@ export class LegService {
       },
     };
     // An INVITE gets Timer C, since some endpoints never send a final response if the call ends or moves meanwhile.
-    if (method === 'INVITE') new OutgoingInvite(this.#parts, sent, TIMER_C_MS).send(client);
+    if (method === 'INVITE')
+      new OutgoingInvite({ transactions, wheel: runtime.wheel }, sent, TIMER_C_MS).send(client);
     else transactions.openClient(sent, client);
   }
 

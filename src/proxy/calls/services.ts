@@ -18,7 +18,6 @@ import { InheritedCallee } from './ringing/inherited-callee.ts';
 import { LateByes } from './ending/late-byes.ts';
 import { LostCalls } from './ending/lost-calls.ts';
 import { Operations } from './operations/operations.ts';
-import { OwedAnswers } from './delivery/owed-answers.ts';
 import { OwedResponses } from './delivery/owed-responses.ts';
 import { LegService } from './leg-service.ts';
 import { Pacer } from './pacer.ts';
@@ -46,7 +45,7 @@ export interface CallsServices {
   readonly newInheritedCallee: (record: EditableRecord, cancel: string) => InheritedCallee;
   readonly newPickUpCheck: (record: EditableRecord, cancel: string, mayAct?: () => boolean) => PickUpCheck;
   readonly operations: Operations;
-  readonly owedAnswers: OwedAnswers;
+
   readonly owedResponses: OwedResponses;
   readonly pacer: Pacer;
   readonly replaced: ReplacedCalls;
@@ -84,13 +83,14 @@ export function buildCalls(given: Given): CallsServices {
     serverCalls,
     transfers: new TransferredCalls(runtime),
   };
-  const legService = new LegService(parts);
   const writer = new CallWriter(runtime, parts);
+  const owedResponses = new OwedResponses({ ...parts, writer });
+  const legService = new LegService({ ...parts, owedResponses, writer });
   const closer = new CallCloser(runtime, { ...parts, legService, writer });
-  const owedAnswers = new OwedAnswers({ ...given, legService });
+
   const operations = new Operations({ ...parts, writer });
-  const lostCalls = new LostCalls({ ...parts, closer, owedAnswers });
-  const liveness = new Liveness({ ...parts, closer, lostCalls, owedAnswers, legService, writer });
+  const lostCalls = new LostCalls({ ...parts, closer, legService });
+  const liveness = new Liveness({ ...parts, closer, legService, lostCalls, writer });
   const calleeParts = { ...parts, liveness, legService };
   const services: Given & CallsServices = {
     ...parts,
@@ -101,8 +101,7 @@ export function buildCalls(given: Given): CallsServices {
     newPickUpCheck: (record, cancel, mayAct) =>
       new PickUpCheck(parts, record, new InheritedCallee(calleeParts, record, cancel, mayAct)),
     operations,
-    owedAnswers,
-    owedResponses: new OwedResponses({ ...parts, writer }),
+    owedResponses,
     replaced: new ReplacedCalls(parts),
     legService,
     ringing: new RingingCopies(parts),

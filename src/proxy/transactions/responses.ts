@@ -2,7 +2,7 @@ import { validateResponse, type SipMessage } from '../../sip/index.ts';
 import type { ClientUser } from './handles.ts';
 
 /** Whether a response is a 2xx to an INVITE. It is never dropped, because its sender has answered a call. */
-export function acceptsInvite({ method, status }: SipMessage): boolean {
+export function acceptsInvite({ method, status }: Pick<SipMessage, 'method' | 'status'>): boolean {
   return method === 'INVITE' && status >= 200 && status < 300;
 }
 

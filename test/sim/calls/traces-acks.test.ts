@@ -101,8 +101,8 @@ it('Trace 79: a pod that wakes up without its call does not fire the retransmiss
   call.callee.reinvite('sendonly');
   call.caller.send('INFO');
   await run.run(100);
-  const { calls, owedAnswers } = run.proxy('A').pod;
-  owedAnswers.repeat(calls.withCallId(call.name));
+  const { calls, legService } = run.proxy('A').pod;
+  legService.answers.repeat(calls.withCallId(call.name));
   run.proxy('A').loop.stop(3_000);
   const { length } = run.sip.tap;
   await run.run(3_200);

@@ -5,7 +5,7 @@ import { serverKey, type SipMessage } from '../../../sip/index.ts';
 import type { Runtime } from '../../base/runtime.ts';
 import type { Call } from '../../calls/call.ts';
 import type { CallWriter } from '../../calls/call-writer.ts';
-import type { OwedAnswers } from '../../calls/delivery/owed-answers.ts';
+import type { LegService } from '../../calls/leg-service.ts';
 import type { RequestClaims } from '../../calls/ringing/request-claims.ts';
 import type { MeshView } from '../../cluster/mesh-view.ts';
 import { entersDialog } from '../requests/enter-dialog.ts';
@@ -25,7 +25,7 @@ export interface CallRequestParts {
   readonly limits: RequestLimits;
   readonly marks: RequestMarks;
   readonly mesh: MeshView;
-  readonly owedAnswers: OwedAnswers;
+  readonly legService: LegService;
   readonly writer: CallWriter;
 }
 
@@ -52,14 +52,14 @@ export class CallRequests {
 
   /** Passes a request to its call, or lets it wait. A request that waits is located again in its turn. */
   receive(call: Call, request: SipMessage, flow: Flow): void {
-    const { limits, owedAnswers, writer } = this.#parts;
+    const { limits, legService, writer } = this.#parts;
     if (!limits.admits(request, flow, call)) return;
     writer.prepareRequest(call, request);
     const { queues } = this.#later;
     const pending = { request, flow };
     if (call.outbox.isWaiting) queues.awaitOutbox(pending, call.outbox.admit.bind(call.outbox));
-    else if (owedAnswers.isEarly(call, request))
-      queues.awaitOutbox(pending, owedAnswers.hold.bind(owedAnswers, call));
+    else if (legService.answers.isEarly(call, request))
+      queues.awaitOutbox(pending, legService.answers.hold.bind(legService.answers, call));
     else if (this.#awaitsAnswer(call, request)) queues.hold(pending, UNTIL_ANSWER);
     else this.#pass(call, request, flow);
   }

@@ -15,7 +15,7 @@ import type { Runtime } from '../../base/runtime.ts';
 import type { Sites } from '../../base/sites.ts';
 import type { Call } from '../../calls/call.ts';
 import type { CallWriter } from '../../calls/call-writer.ts';
-import type { OwedAnswers } from '../../calls/delivery/owed-answers.ts';
+import type { LegService } from '../../calls/leg-service.ts';
 import { noteResult } from '../../calls/liveness/call-signs.ts';
 import type { Description } from '../../media/engines/relay-engine.ts';
 import { movesPorts, type MediaSessions } from '../../media/media-sessions.ts';
@@ -33,7 +33,7 @@ export interface RequestToAgent {
 export interface AgentOffersParts {
   readonly listeners: Listeners;
   readonly media: MediaSessions;
-  readonly owedAnswers: OwedAnswers;
+  readonly legService: LegService;
   readonly runtime: Runtime;
   readonly sites: Sites;
   readonly transactions: Transactions;
@@ -129,7 +129,7 @@ export class AgentOffers {
   }
 
   #accept(received: RequestToAgent, sdp: string): void {
-    const { listeners, owedAnswers, runtime, sites, transactions, writer } = this.#parts;
+    const { listeners, legService, runtime, sites, transactions, writer } = this.#parts;
     const { call, from, server } = received;
     const { request } = server;
     const hop = listeners.hop(call.record.legs[from].listener, call.record.legs[from].transport);
@@ -151,7 +151,7 @@ export class AgentOffers {
     );
     writer.save(call, 'answer', () => {
       transactions.respond(server, 200, text);
-      if (request.method === 'INVITE') owedAnswers.repeat(call);
+      if (request.method === 'INVITE') legService.answers.repeat(call);
     });
   }
 

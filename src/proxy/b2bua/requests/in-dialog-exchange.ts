@@ -2,53 +2,38 @@
 // the record, answers challenges, waits for an endpoint to reconnect, and repairs a 500 that the pod's own CSeq has
 // caused.
 
-import { applyNoResponse, applyRequest, applyResponse, type Applied } from '../../../dialog/record/apply.ts';
+import { applyNoResponse, type Applied } from '../../../dialog/record/apply.ts';
 import { countVersions } from '../../../dialog/sdp/continued-session.ts';
 import { hasReferrerLeft, replacementAt } from '../../../dialog/record/either-leg.ts';
 import { nextCSeq } from '../../../dialog/messages/epoch-cseq.ts';
-import {
-  forwardRequest,
-  noteFailedRefer,
-  type ForwardedRequest,
-} from '../../../dialog/messages/forward-request.ts';
-import { forwardResponse } from '../../../dialog/messages/forward-response.ts';
-import { hasStableContact, viaOver, type Hop, type LegHop } from '../../../dialog/addresses/hop.ts';
+import { noteFailedRefer, type ForwardedRequest } from '../../../dialog/messages/forward-request.ts';
+import { hasStableContact, viaOver, type LegHop } from '../../../dialog/addresses/hop.ts';
 import { endsCall, isReplaced, makesOffer, statusOfWait } from '../../../dialog/messages/in-dialog-check.ts';
 import { forgetPassed, notePassed } from '../../../dialog/record/passed-requests.ts';
-import {
-  otherLeg,
-  type DialogRecord,
-  type EditableRecord,
-  type LegIndex,
-} from '../../../dialog/record/record.ts';
+import { otherLeg, type DialogRecord, type LegIndex } from '../../../dialog/record/record.ts';
 import { standInResponse } from '../../../dialog/messages/stand-in-response.ts';
 import { asRelayed } from '../../../dialog/messages/unavailable.ts';
 import { formatReason, H, type SipMessage } from '../../../sip/index.ts';
 import type { Runtime } from '../../base/runtime.ts';
-import type { Sites } from '../../base/sites.ts';
 import { connectionOf, type AbsentEndpoints } from '../../calls/delivery/absent-endpoints.ts';
 import type { Call, WaitingRequest } from '../../calls/call.ts';
 import type { CallCloser } from '../../calls/ending/call-closer.ts';
 import { noteResult } from '../../calls/liveness/call-signs.ts';
-import type { CallWriter } from '../../calls/call-writer.ts';
-import { OutgoingInvite, TIMER_C_MS } from '../../calls/ringing/outgoing-invite.ts';
-import type { OwedAnswers } from '../../calls/delivery/owed-answers.ts';
+import type { CallWriter, Durability } from '../../calls/call-writer.ts';
 import { refusesBye, type ByeFailure } from '../../calls/ending/owed-byes.ts';
-import type { LegService } from '../../calls/leg-service.ts';
+import type { LegService, LegTransaction } from '../../calls/leg-service.ts';
 import { withHeader } from '../../calls/replaced-calls.ts';
 import type { GatewayPods } from '../../cluster/reach/gateway-pods.ts';
-import { allowingTransfers } from '../../calls/transferred-calls.ts';
 import type { SiteReach } from '../../cluster/reach/site-reach.ts';
 import type { MediaSessions } from '../../media/media-sessions.ts';
 import { PHONE_WAIT_MS } from '../../routing/location/flow-probes.ts';
-import type { Credentials, SentRequest } from '../../routing/targets/credentials.ts';
-import { LogIn } from '../../routing/targets/log-in.ts';
+import type { SentRequest } from '../../routing/targets/credentials.ts';
+import type { LogIn } from '../../routing/targets/log-in.ts';
 import type { NextHops } from '../../routing/next-hop/next-hop.ts';
-import type { ClientUser, ServerHandle } from '../../transactions/handles.ts';
+import type { ClientUser } from '../../transactions/handles.ts';
 import { acceptsInvite } from '../../transactions/responses.ts';
 import type { Transactions } from '../../transactions/transactions.ts';
-import { sourceOf, type Flow } from '../../transport/flow.ts';
-import type { KnownTargets } from '../../transport/known-targets.ts';
+import type { Flow } from '../../transport/flow.ts';
 import type { Listeners } from '../../transport/listeners.ts';
 import { entersDialog } from './enter-dialog.ts';
 import type { RequestMarks } from './request-marks.ts';
@@ -63,13 +48,6 @@ const MAX_SENDINGS = 4;
 const CARRIED_OUT_ONCE: ReadonlySet<string> = new Set(['INFO', 'MESSAGE', 'NOTIFY', 'REFER']);
 
 const OWNER_CHECK_MS = 50;
-
-/** A BYE from the endpoint of leg `from`. */
-interface Bye {
-  readonly call: Call;
-  readonly from: LegIndex;
-  readonly server: ServerHandle;
-}
 
 /** A request of an endpoint, and how the pod has passed it on. */
 interface PassedRequest {
@@ -102,10 +80,7 @@ type Remedy = 'refuse' | 'confirm' | 'repeat' | 'postpone';
 export type OtherDelivery = (use: (isDelivered: boolean) => void) => void;
 
 /** A request inside a dialog that may pass. */
-export interface ExchangeStart {
-  readonly call: Call;
-  readonly from: LegIndex;
-  readonly server: ServerHandle;
+export interface ExchangeStart extends LegTransaction {
   /** The request for the other endpoint, without the headers that its leg will set. */
   readonly request: SipMessage;
   /** The Refer-To for the other endpoint, if it differs. */
@@ -129,19 +104,15 @@ const UNKNOWN = formatReason({ protocol: 'SIP', cause: 481, text: 'Unknown to an
 export interface InDialogExchangeParts extends UnknownDialogParts {
   readonly absent: AbsentEndpoints;
   readonly closer: CallCloser;
-  readonly credentials: Credentials;
   readonly gateways: GatewayPods;
-  readonly knownTargets: KnownTargets;
   readonly listeners: Listeners;
   readonly marks: RequestMarks;
   readonly media: MediaSessions;
   readonly nextHops: NextHops;
-  readonly owedAnswers: OwedAnswers;
   readonly siteReach: SiteReach;
   readonly legService: LegService;
   readonly responder: Responder;
   readonly runtime: Runtime;
-  readonly sites: Sites;
   readonly transactions: Transactions;
   readonly writer: CallWriter;
 }
@@ -166,7 +137,7 @@ export class InDialogExchange implements WaitingRequest {
     this.#runtime = runtime;
     this.#parts = parts;
     this.#start = start;
-    this.#logIn = new LogIn(parts.credentials);
+    this.#logIn = parts.legService.newLogIn();
   }
 
   /** Finds the next hop, and sends the request there. */
@@ -194,7 +165,7 @@ export class InDialogExchange implements WaitingRequest {
 
   #forward(onward: Flow): void {
     const { call, from, request, server } = this.#start;
-    const { listeners, writer } = this.#parts;
+    const { closer, legService, listeners, marks, writer } = this.#parts;
     const hop = listeners.newHop(onward.listener, onward.transport);
     if (!hop || server.isCancelled) {
       this.#parts.media.refused(call, request);
@@ -204,28 +175,19 @@ export class InDialogExchange implements WaitingRequest {
     // The early dialog is selected again, since another phone may have rung while the next hop was looked up.
     entersDialog(this.#parts.writer, call, from, request);
     hop.credentials = this.#logIn.credentials;
-    const { applied, forwarded } = writer.edit(call, (record) => this.#applyRequest(record, hop));
-    this.#cseqOut = forwarded.cseqOut;
+    if (request.method === 'BYE') closer.noteBye(call, from, server, marks.noteBye(server.request));
+    if (needsSubstitute(this.#start))
+      writer.edit(call, (record) => {
+        notePassed(record, from, server.request);
+      });
+    const { applied, branch, cseqOut, text: written } = legService.forward(this.#start, request, hop);
+    this.#cseqOut = cseqOut;
     this.#sendings++;
     const { referTo } = this.#start;
-    const shown = this.#withOwnAllow(otherLeg(this.#start.from), this.#start.request, forwarded.text);
-    const text = referTo === undefined ? shown : withHeader(shown, H.ReferTo, referTo);
-    const deliver = this.#open.bind(this, { text, branch: forwarded.branch }, onward);
+    const text = referTo === undefined ? written : withHeader(written, H.ReferTo, referTo);
+    const deliver = this.#open.bind(this, { text, branch }, onward);
     if (needsCopy(this.#start)) writer.save(call, 'request', deliver);
     else writer.saveApplied(call, applied, deliver);
-  }
-
-  #applyRequest(record: EditableRecord, hop: Hop): { applied: Applied; forwarded: ForwardedRequest } {
-    const { call, from, request, server } = this.#start;
-    const { closer, gateways, marks, mesh } = this.#parts;
-    const sender = record.legs[from];
-    const forwarded = forwardRequest(record, from, request, hop);
-    if (request.method === 'BYE') closer.noteBye(call, from, server, marks.noteBye(server.request));
-    if (needsSubstitute(this.#start)) notePassed(record, from, server.request);
-    const { connectedTo, isAside, peer, receiver, transport } = sourceOf(server.flow, sender, mesh);
-    if (!isAside) gateways.noteRequest(sender, server.flow);
-    const context = { ...forwarded, vias: request.vias, connectedTo, isAside, peer, receiver, transport };
-    return { applied: applyRequest(record, from, request, context), forwarded };
   }
 
   #open(sent: Written, flow: Flow): void {
@@ -262,34 +224,19 @@ export class InDialogExchange implements WaitingRequest {
     });
   }
 
-  #send(sent: Written, flow: Flow, user: ClientUser): void {
+  #send({ branch, text }: Written, flow: Flow, user: ClientUser): void {
     const { call, from, server } = this.#start;
-    const { method } = server.request;
-    const { absent, transactions } = this.#parts;
-    const client = { transactions, wheel: this.#runtime.wheel };
-    const isOffer = makesOffer(server.request);
-    const mayRetransmit = (): boolean => (!isOffer || this.#mayOffer()) && call.may('repeat');
-    const request = {
-      text: sent.text,
-      method,
-      branch: sent.branch,
-      flow,
-      account: call.transactions,
-      leg: call.record.legs[otherLeg(from)],
-      mayRetransmit,
-    };
-    const invite = method === 'INVITE' && new OutgoingInvite(client, request, TIMER_C_MS);
-
-    if (invite) server.cancel = (cancel) => invite.cancel(cancel.all(H.Reason));
-    if (isOffer && !this.#mayOffer()) return;
+    const { absent, legService } = this.#parts;
     const to = otherLeg(from);
+    const isOffer = makesOffer(server.request);
+    const mayRetransmit = (): boolean => !isOffer || this.#mayOffer();
+    if (isOffer && !this.#mayOffer()) return;
     const standIn =
-      isOffer && hasReferrerLeft(call.record, to) && standInResponse(sent.text, call.record.legs[to]);
+      isOffer && hasReferrerLeft(call.record, to) && standInResponse(text, call.record.legs[to]);
     if (server.isCancelled) this.#failed('transport');
     else if (standIn) this.#answerForReferrer(standIn, user);
     else if (absent.isHolding(call, to)) user.failed('transport');
-    else if (invite) invite.send(user);
-    else transactions.openClient(request, user);
+    else legService.passOn(this.#start, { branch, flow, mayRetransmit, text }, user);
   }
 
   /**
@@ -372,7 +319,10 @@ export class InDialogExchange implements WaitingRequest {
 
   #take(response: SipMessage, sent: SentRequest): void {
     const { call, from, server } = this.#start;
-    if (server.tx.state === 'accepted' && this.#parts.owedAnswers.takeRepeat(call, from, server, response))
+    if (
+      server.tx.state === 'accepted' &&
+      this.#parts.legService.answers.takeRepeat(call, from, server, response)
+    )
       return;
     if (response.status >= 200) call.waitingRequests?.delete(this);
     if (this.#mend(response)) return;
@@ -417,11 +367,7 @@ export class InDialogExchange implements WaitingRequest {
 
   #passOn(response: SipMessage, onward: Flow): void {
     const { call, from, server } = this.#start;
-    const { gateways, writer } = this.#parts;
-    writer.edit(call, ({ legs }) => {
-      gateways.noteOwnResponse(legs[from], server.flow, response);
-      gateways.noteResponse(legs[otherLeg(from)], onward, response);
-    });
+    this.#parts.legService.noteResponse(call, otherLeg(from), onward, response);
     // The early dialog is selected again, since another phone may have rung since the request was sent.
     entersDialog(this.#parts.writer, call, from, server.request);
     this.#parts.media.translate(call, otherLeg(from), response, (translated) => {
@@ -463,28 +409,24 @@ export class InDialogExchange implements WaitingRequest {
   }
 
   #deliver(response: SipMessage): void {
-    const { call, server } = this.#start;
-    if (response.status >= 300) this.#noteRefusal();
-    const { text, applied } = this.#translate(response);
-    if (response.status >= 200) noteResult(call, otherLeg(this.#start.from), server.request, response.status);
-    if (applied.completesOfferAnswer && this.#parts.sites.exist)
-      this.#parts.writer.change(call, (record) => (record.negotiatedMs = this.#runtime.wallMs()), 'local');
-    const deliver = (): void => {
-      this.#parts.transactions.respond(server, response.status, text);
-      if (call.record.passed && response.status >= 200) this.#forgetPassed();
-    };
-    if (applied.ends) {
-      deliver();
-      if (response.status === 481) this.#parts.lateByes.note(call, otherLeg(this.#start.from));
-      if (server.request.method === 'BYE') this.#parts.closer.close(call, 'bye');
-      else this.#endUnknown();
-    } else if (call.phase.name === 'ringing') {
-      deliver();
-    } else {
-      this.#parts.writer.saveApplied(call, applied, deliver);
-      if (acceptsInvite(response) && applied.completesOfferAnswer)
-        this.#parts.owedAnswers.sent(call, this.#start.from, server.flow);
-    }
+    const { back, call, from, request, server } = this.#start;
+    const { closer, lateByes, legService } = this.#parts;
+    const { status } = response;
+    if (status >= 300) this.#noteRefusal();
+    const { applied, text } = legService.forwardResponse(
+      call,
+      from,
+      { response, request, vias: request.vias },
+      back,
+    );
+    if (status >= 200) noteResult(call, otherLeg(from), server.request, status);
+    legService.respond(this.#start, { status, text, durability: durabilityOf(applied) }, () => {
+      if (call.record.passed && status >= 200) this.#forgetPassed();
+    });
+    if (!applied.ends) return;
+    if (status === 481) lateByes.note(call, otherLeg(from));
+    if (request.method === 'BYE') closer.close(call, 'bye');
+    else closer.close(call, 'left', UNKNOWN);
   }
 
   #noteRefusal(): void {
@@ -535,31 +477,6 @@ export class InDialogExchange implements WaitingRequest {
     this.#start.postpone();
   }
 
-  /** Makes an endpoint's response into the other one's, and applies it to the record. */
-  #translate(response: SipMessage): { text: string; applied: Applied } {
-    const { call, from, request, back } = this.#start;
-    const exchange = { response, request, vias: request.vias };
-    const nowMs = this.#runtime.wallMs();
-    return this.#parts.writer.edit(call, (record) => {
-      const text = this.#withOwnAllow(
-        from,
-        response,
-        forwardResponse(record, otherLeg(from), exchange, back),
-      );
-      return { text, applied: applyResponse(record, otherLeg(from), exchange, { text, nowMs }) };
-    });
-  }
-
-  /**
-   * Adds the pod's support for transfers to a message that has an Allow header, since an endpoint goes by the last
-   * Allow that it has got.
-   */
-  #withOwnAllow(to: LegIndex, given: SipMessage, text: string): string {
-    return given.has(H.Allow)
-      ? allowingTransfers(this.#parts.knownTargets, this.#start.call, to, text)
-      : text;
-  }
-
   #failed(cause: ByeFailure): void {
     const { call, from, server } = this.#start;
     const { method } = server.request;
@@ -592,11 +509,6 @@ export class InDialogExchange implements WaitingRequest {
     if (call.phase.name !== 'ended') this.#parts.closer.hangUp(call, { cause: 'lost', reason: UNUSABLE });
   }
 
-  #endUnknown(): void {
-    this.#parts.lateByes.note(this.#start.call, otherLeg(this.#start.from));
-    this.#parts.closer.close(this.#start.call, 'left', UNKNOWN);
-  }
-
   /** The other endpoint will not answer this request. */
   #giveUp(): void {
     const { call, from, server } = this.#start;
@@ -615,6 +527,12 @@ export class InDialogExchange implements WaitingRequest {
     const hasChanged = writer.edit(call, (record) => forgetPassed(record, from, server.request));
     if (hasChanged && call.phase.name === 'up') writer.save(call);
   }
+}
+
+/** How a response is saved. The end of a call is saved by the closer. */
+function durabilityOf({ changed, completesOfferAnswer, ends }: Applied): Durability | undefined {
+  if (completesOfferAnswer) return 'answer';
+  return changed && !ends ? 'soon' : undefined;
 }
 
 /**
@@ -706,7 +624,7 @@ function awaitOwner({ runtime }: InDialogExchangeParts, call: Call): void {
  */
 function beginHangUp(
   { closer, responder, siteReach }: InDialogExchangeParts,
-  { call, from, server }: Bye,
+  { call, from, server }: LegTransaction,
 ): void {
   closer.beginEnd(call);
   if (siteReach.isAway(call.record.legs[otherLeg(from)])) responder.respond(server, 200);
@@ -718,7 +636,7 @@ function beginHangUp(
  */
 function finishUndelivered(
   { closer, siteReach, legService, responder }: InDialogExchangeParts,
-  { call, from, server }: Bye,
+  { call, from, server }: LegTransaction,
   cause: ByeFailure,
 ): void {
   const { record } = call;

@@ -6,18 +6,16 @@ import { keyPressIn, type SipMessage } from '../../../sip/index.ts';
 import type { Runtime } from '../../base/runtime.ts';
 import type { Call } from '../../calls/call.ts';
 import type { CallWriter } from '../../calls/call-writer.ts';
-import type { OwedResponses } from '../../calls/delivery/owed-responses.ts';
+import type { LegService } from '../../calls/leg-service.ts';
 import type { ReplacedCalls } from '../../calls/replaced-calls.ts';
-import type { GatewayPods } from '../../cluster/reach/gateway-pods.ts';
 import type { MediaSessions } from '../../media/media-sessions.ts';
 import type { FormerLegs } from '../../calls/leg-swap/former-legs.ts';
+import type { NextHops } from '../../routing/next-hop/next-hop.ts';
 import type { ServerHandle } from '../../transactions/handles.ts';
-import type { Transactions } from '../../transactions/transactions.ts';
 import type { Flow } from '../../transport/flow.ts';
 import type { KnownTargets } from '../../transport/known-targets.ts';
 import type { Listeners } from '../../transport/listeners.ts';
 import type { AgentRequests } from '../first-only/agent-requests.ts';
-import type { Acks } from './acks.ts';
 import type { InDialogExchange } from './in-dialog-exchange.ts';
 import { type ExchangeStart, type OtherDelivery } from './in-dialog-exchange.ts';
 import type { ListenerMoves } from './listener-moves.ts';
@@ -33,22 +31,20 @@ import type { ReconnectedCallers } from './reconnected-callers.ts';
 const TRYING_MS = 200;
 
 export interface InDialogParts {
-  readonly acks: Acks;
   readonly agentRequests: AgentRequests;
   readonly consents: ConsentTaker;
   readonly formerLegs: FormerLegs;
-  readonly gateways: GatewayPods;
   readonly knownTargets: KnownTargets;
+  readonly legService: LegService;
   readonly listenerMoves: ListenerMoves;
   readonly listeners: Listeners;
   readonly media: MediaSessions;
   readonly newExchange: (start: ExchangeStart) => InDialogExchange;
-  readonly owedResponses: OwedResponses;
+  readonly nextHops: NextHops;
   readonly reconnected: ReconnectedCallers;
   readonly referrals: ReferTaker;
   readonly replaced: ReplacedCalls;
   readonly responder: Responder;
-  readonly transactions: Transactions;
   readonly writer: CallWriter;
 }
 
@@ -77,15 +73,21 @@ export class InDialogRequests {
       call.rehomed?.requested(from, request, flow);
     }
     if (request.method === 'ACK') {
-      if (from !== undefined) this.#parts.acks.receive(call, from, request, flow);
+      if (from !== undefined) this.#passAck(call, from, request, flow);
       else this.#runtime.metrics.drops.inc({ reason: 'stray_ack' });
       return;
     }
-    const back = from === undefined ? flow : this.#parts.gateways.fromLeg(call.record.legs[from], flow);
-    const server = this.#parts.transactions.openServer(request, back, call.transactions);
-    if (!server) return;
-    if (flow.via !== undefined && from !== undefined) this.#parts.owedResponses.watch(call, from, server);
-    this.#take({ call, from, server, postpone });
+    const server = this.#parts.legService.serve(call, from, request, flow);
+    if (server) this.#take({ call, from, server, postpone });
+  }
+
+  #passAck(call: Call, from: LegIndex, ack: SipMessage, flow: Flow): void {
+    const { agentRequests, legService, media, nextHops } = this.#parts;
+    const translator = call.record.legs[otherLeg(from)].firstOnly ? agentRequests : media;
+    translator.translate(call, from, ack, (request) => {
+      const forward = legService.forwardAck.bind(legService, call, from, { flow, request });
+      call.outbox.after(nextHops.ofCall.bind(nextHops, call, otherLeg(from)), forward);
+    });
   }
 
   #take(received: ReceivedRequest): void {

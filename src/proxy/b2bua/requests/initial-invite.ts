@@ -19,7 +19,6 @@ import type { CallWriter } from '../../calls/call-writer.ts';
 import type { CallEnd } from '../../cdr/cdr.ts';
 import type { CdrWriter } from '../../cdr/cdr-writer.ts';
 import { relayOf } from '../../calls/dialog-filter.ts';
-import type { OwedAnswers } from '../../calls/delivery/owed-answers.ts';
 import type { LegService } from '../../calls/leg-service.ts';
 import type { RingingCall } from '../../calls/ringing/ringing-call.ts';
 import type { RingingCopies, RingingCopy } from '../../calls/ringing/ringing-copies.ts';
@@ -55,7 +54,6 @@ export interface InitialInviteParts {
   readonly newExclusive: (start: ExclusiveStart) => ExclusiveInvite;
   readonly newRecord: NewRecord;
   readonly newSearch: (start: SearchStart) => CalleeSearch;
-  readonly owedAnswers: OwedAnswers;
   readonly reconnected: ReconnectedCallers;
   readonly reliableResponses: ReliableResponses;
   readonly legService: LegService;
@@ -311,7 +309,7 @@ export class InitialInvite implements SearchUser, Setup {
       return;
     }
     const isRepeat = this.#server.tx.state === 'accepted';
-    if (isRepeat && this.#parts.owedAnswers.takeRepeat(call, 0, this.#server, response)) return;
+    if (isRepeat && this.#parts.legService.answers.takeRepeat(call, 0, this.#server, response)) return;
     // With several early dialogs, the relay first gets the SDPs in force again, since it may have those of another
     // branch.
     if (this.early.length > 1) this.#parts.media.restore(call);
@@ -341,13 +339,13 @@ export class InitialInvite implements SearchUser, Setup {
     this.#parts.consents.answered(call, this.#server.request, response);
     this.#runtime.metrics.callsAnswered.inc();
     this.#keepWhileNeeded(response.callId);
-    const { owedAnswers, writer, ringing } = this.#parts;
+    const { legService, writer, ringing } = this.#parts;
     writer.answered(call, (isSafe) => {
       this.#exclusive.beforeAnswering(isSafe);
       call.outbox.add(() => {
         call.answerWaitMs = Math.round(this.#runtime.wallMs() - call.record.answeredMs);
         deliver();
-        owedAnswers.sent(call, 0, this.#server.flow);
+        legService.answers.sent(call, 0, this.#server.flow);
       });
     });
     ringing.end(this.#copy);

@@ -7,7 +7,6 @@ import type { HookServices } from '../hooks/services.ts';
 import type { ServerLoadServices } from '../server-load/services.ts';
 import type { Core } from '../../calls/core.ts';
 import type { FormerLegs } from '../../calls/leg-swap/former-legs.ts';
-import { Acks } from './acks.ts';
 import { CalleeSearch, type SearchStart } from './callee-search.ts';
 import { ExclusiveInvite, type ExclusiveStart } from './exclusive-invite.ts';
 import { InDialogRequests } from './in-dialog.ts';
@@ -78,7 +77,7 @@ export function buildRequests(given: Given & DiallingServices & RequestTakers): 
   return {
     inDialog: new InDialogRequests(runtime, {
       ...parts,
-      acks: new Acks(parts),
+
       listenerMoves: new ListenerMoves(given),
       newExchange: (start) => new InDialogExchange(runtime, given, start),
     }),

@@ -4,7 +4,6 @@
 import { legOfRequest } from '../../../dialog/messages/in-dialog-check.ts';
 import { findOpen, lacksFirstAck } from '../../../dialog/record/open-request.ts';
 import { otherLeg, type DialogRecord, type LegIndex } from '../../../dialog/record/record.ts';
-import type { TimingWheel } from '../../../runtime/timing-wheel.ts';
 import type { SipMessage } from '../../../sip/index.ts';
 import type { Runtime } from '../../base/runtime.ts';
 import type { MeshView } from '../../cluster/mesh-view.ts';
@@ -15,7 +14,6 @@ import type { Transactions } from '../../transactions/transactions.ts';
 import { flowTo, type Flow, type Send } from '../../transport/flow.ts';
 import { noteRepeatedAnswer } from '../liveness/call-signs.ts';
 import type { Call, Repeats } from '../call.ts';
-import type { LegService } from '../leg-service.ts';
 
 /**
  * For how long after the answer the callee's requests wait for the caller's ACK, in ms: half of a transaction's
@@ -27,22 +25,27 @@ const FORMER_OWNER_ACK_MS = 2_000;
 /** After this time, the ACK to a re-INVITE counts as late, in ms. By then, the 2xx has been sent four times. */
 const LATE_ACK_MS = 4_000;
 
+/** Acknowledges a 2xx of the endpoint of a leg in place of the other endpoint. */
+interface AckSender {
+  acknowledgeInstead(call: Call, leg: LegIndex, success: SipMessage): void;
+}
+
 export interface OwedAnswerParts {
   readonly diagnoses: Diagnoses;
   readonly mesh: MeshView;
-  readonly legService: LegService;
   readonly runtime: Runtime;
   readonly send: Send;
   readonly transactions: Transactions;
-  readonly wheel: TimingWheel;
 }
 
 /** Repeats a 2xx until its ACK comes, wherever its sender cannot be relied on for that (RFC 3261 §13.3.1.4). */
 export class OwedAnswers {
   readonly #parts: OwedAnswerParts;
+  readonly #acks: AckSender;
 
-  constructor(parts: OwedAnswerParts) {
+  constructor(parts: OwedAnswerParts, acks: AckSender) {
     this.#parts = parts;
+    this.#acks = acks;
   }
 
   /**
@@ -59,7 +62,7 @@ export class OwedAnswers {
    * record that does not have the INVITE.
    */
   takeRepeat(call: Call, from: LegIndex, server: ServerHandle, success: SipMessage): boolean {
-    const { mesh, legService, transactions } = this.#parts;
+    const { mesh, transactions } = this.#parts;
     const { record } = call;
     // After a stall, the 2xx is dropped: the next owner may have acknowledged it meanwhile, and if not, it comes again.
     if (!call.may('repeat')) return true;
@@ -70,7 +73,7 @@ export class OwedAnswers {
     // The stored answer is sent again, since a media relay must not get the SDP of the 2xx a second time.
     if (open && !isAcked) transactions.respond(server, success.status, open.answer);
     if (isKnown && (isAcked || !this.#mayMissAck(record, from, server))) return !isAcked;
-    legService.acknowledgeInstead(call, otherLeg(from), success);
+    this.#acks.acknowledgeInstead(call, otherLeg(from), success);
     this.repeat(call);
     return true;
   }
@@ -147,8 +150,8 @@ export class OwedAnswers {
   }
 
   #wait(call: Call, repeats: Repeats, intervalMs: number, leftMs: number): void {
-    const { transactions, wheel } = this.#parts;
-    wheel.set(intervalMs, () => {
+    const { runtime, transactions } = this.#parts;
+    runtime.wheel.set(intervalMs, () => {
       this.review(call);
       if (call.repeats !== repeats) return;
       if (leftMs < intervalMs && !repeats.early) {

@@ -8,11 +8,11 @@ import { formatReason, type Reason } from '../../../sip/index.ts';
 import { EDIT } from '../../base/edit-key.ts';
 import type { SiteReach } from '../../cluster/reach/site-reach.ts';
 import type { Servers } from '../../routing/targets/servers.ts';
+import type { LegService } from '../leg-service.ts';
 import type { CallCloser, Ending } from './call-closer.ts';
 import { BOTH_LEGS, type Call } from '../call.ts';
 import type { CallEnd } from '../../cdr/cdr.ts';
 import type { Server } from '../../routing/targets/server.ts';
-import type { OwedAnswers } from '../delivery/owed-answers.ts';
 import { peersOf, type Pacer, type Turn } from '../pacer.ts';
 import type { ServerCalls } from '../server-calls.ts';
 
@@ -40,7 +40,7 @@ export interface Rescuer {
 
 export interface LostCallParts {
   readonly closer: CallCloser;
-  readonly owedAnswers: OwedAnswers;
+  readonly legService: LegService;
   readonly pacer: Pacer;
   readonly siteReach: SiteReach;
   readonly serverCalls: ServerCalls;
@@ -163,10 +163,10 @@ export class LostCalls {
    * has the 2xx (RFC 3261 §15), so the pod first retransmits the 2xx in place of a lost callee.
    */
   #takeAnswered(call: Call, loss: Loss): Turn {
-    const { owedAnswers } = this.#parts;
+    const { legService } = this.#parts;
     if (!call.may('act')) return 'later';
-    if (loss.leg === 1 && owedAnswers.awaitsFirstAck(call)) {
-      owedAnswers.repeat(call);
+    if (loss.leg === 1 && legService.answers.awaitsFirstAck(call)) {
+      legService.answers.repeat(call);
       return 'later';
     }
     return this.rescue(call, loss) || this.isUnconfirmed(call, loss) ? 'needless' : this.hangUp(call, loss);

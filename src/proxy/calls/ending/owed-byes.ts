@@ -16,7 +16,6 @@ import { decodeRecord, encodeRecord } from '../../../dialog/record/snapshot.ts';
 import { LONGEST_OUTAGE_MS } from '../../../mesh/protocol/index.ts';
 import { MEMORY_SHARES } from '../../../runtime/memory-shares.ts';
 import { RepeatedTask } from '../../../runtime/repeated-task.ts';
-import type { TimingWheel } from '../../../runtime/timing-wheel.ts';
 import { RecentIds } from '../../base/recent-ids.ts';
 import type { Runtime } from '../../base/runtime.ts';
 import type { MeshView } from '../../cluster/mesh-view.ts';
@@ -64,14 +63,12 @@ export interface OwedByesParts {
   readonly absent: AbsentEndpoints;
   readonly gateways: GatewayPods;
   readonly mesh: MeshView;
-  readonly monotonicMs: () => number;
   readonly pacer: Pacer;
   readonly messenger: PodMessenger;
   readonly siteReach: SiteReach;
   readonly reconnections: Reconnections;
   readonly records: RecordKinds;
   readonly runtime: Runtime;
-  readonly wheel: TimingWheel;
 }
 
 /** Gets how a BYE has failed, or else the status of its final response. */
@@ -113,7 +110,7 @@ export class OwedByes implements RecordKind {
   constructor(parts: OwedByesParts, send: SendBye) {
     this.#parts = parts;
     this.#send = send;
-    this.#rounds = new RepeatedTask(parts.wheel, ROUND_MS, () => {
+    this.#rounds = new RepeatedTask(parts.runtime.wheel, ROUND_MS, () => {
       for (const bye of this.#owed.values()) this.#check(bye);
       return this.#owed.size > 0;
     });
@@ -135,10 +132,10 @@ export class OwedByes implements RecordKind {
   }
 
   #begin(bye: OwedBye, { after, tried }: ByeOptions): void {
-    const { siteReach, wheel } = this.#parts;
+    const { runtime, siteReach } = this.#parts;
     if (after) this.#failed(bye, after, connectionOf(bye.leg));
     else if (siteReach.to(bye.leg) !== 'wait') this.#attempt(bye, tried);
-    else if (tried) wheel.set(0, tried);
+    else if (tried) runtime.wheel.set(0, tried);
     if (!bye.isBusy) this.#share(bye);
   }
 
@@ -256,7 +253,7 @@ export class OwedByes implements RecordKind {
   }
 
   #failed(bye: OwedBye, failure: ByeFailure, connection: string): void {
-    const { absent, monotonicMs } = this.#parts;
+    const { absent, runtime } = this.#parts;
     const { bytes, dialog, leg } = bye;
     if (failure === 'unregistered') {
       bye.isBusy = false;
@@ -268,7 +265,7 @@ export class OwedByes implements RecordKind {
       if (isBack) this.#check(bye);
       else if (!this.#isUnconfirmed(bye)) this.#settle(bye);
     };
-    const untilMs = monotonicMs() + ABSENT_MS - this.#ageOf(bye);
+    const untilMs = runtime.monotonicMs() + ABSENT_MS - this.#ageOf(bye);
     const awaitsConnection = absent.isAway(leg, failure) && !this.#isUnconfirmed(bye);
     bye.isBusy = true;
     if (

@@ -23,8 +23,7 @@ import {
 import { CrossCheck, LIMIT_MS, type Answer, type CrossQuestion } from './cross-check.ts';
 import type { LateByes } from '../ending/late-byes.ts';
 import type { LostCalls } from '../ending/lost-calls.ts';
-import type { OwedAnswers } from '../delivery/owed-answers.ts';
-import type { PingMethod } from '../leg-service.ts';
+import type { PingMethod, LegService } from '../leg-service.ts';
 import { peersOf, type PacedTask, type Pacer, type Turn } from '../pacer.ts';
 import { LEFT, PURPOSES, type Purpose, type PurposeRule } from './purposes.ts';
 
@@ -70,7 +69,7 @@ export interface LivenessParts extends CheckMethodsParts {
   readonly lateByes: LateByes;
   readonly lostCalls: LostCalls;
   readonly nextHops: NextHops;
-  readonly owedAnswers: OwedAnswers;
+  readonly legService: LegService;
   readonly pacer: Pacer;
   readonly writer: CallWriter;
 }
@@ -196,12 +195,12 @@ export class Liveness {
   }
 
   #send(check: Check): Turn {
-    const { owedAnswers, legService, writer } = this.#parts;
+    const { legService, writer } = this.#parts;
     const { call, index, leg } = check;
     if (check.isWanted?.() === false) return skip(check);
     if (leg.aliveMs > check.askedMs) return skip(check, 'known');
     if (this.#mayDisturb(check)) return skip(check, 'cannotTell');
-    if (index === 0 && owedAnswers.awaitsFirstAck(call)) return 'later';
+    if (index === 0 && legService.answers.awaitsFirstAck(call)) return 'later';
     const method = this.#choose(check);
     if (method === 'testing') return 'sent';
     if (method === undefined || this.deniesAll(leg)) return skip(check, 'cannotTell');

@@ -171,7 +171,7 @@ export class GatewayPods {
   }
 
   /** Updates the gateway of a leg when a response goes to its endpoint along this flow. */
-  noteOwnResponse(leg: EditableLeg, flow: Flow, response: SipMessage): void {
+  noteOwnResponse(leg: EditableLeg, flow: Flow, response: Pick<SipMessage, 'method' | 'status'>): void {
     if (!refreshesTarget(response)) return;
     leg.gateway = this.#isRegistering(flow, leg)
       ? this.registered.afterResponse(flow, leg)
@@ -224,6 +224,6 @@ export class GatewayPods {
   }
 }
 
-function refreshesTarget({ method, status }: SipMessage): boolean {
+function refreshesTarget({ method, status }: Pick<SipMessage, 'method' | 'status'>): boolean {
   return status >= 200 && status < 300 && REFRESH_TARGET.has(method);
 }
