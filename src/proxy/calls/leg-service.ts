@@ -13,7 +13,7 @@ import { takeCSeq } from '../../dialog/messages/epoch-cseq.ts';
 import { viaOver, type Hop, withBranch, type LegHop } from '../../dialog/addresses/hop.ts';
 import { forwardRequest, type ForwardedRequest } from '../../dialog/messages/forward-request.ts';
 import { forwardResponse, type Exchange } from '../../dialog/messages/forward-response.ts';
-import { buildLegRequest } from '../../dialog/messages/local-request.ts';
+import { buildLegRequest, type LegRequest } from '../../dialog/messages/local-request.ts';
 import { applyRequest, applyResponse, type Applied } from '../../dialog/record/apply.ts';
 import { hasReferrerLeft } from '../../dialog/record/either-leg.ts';
 import {
@@ -85,6 +85,12 @@ export interface OwnRequest {
   isPrivate?: boolean | undefined;
 }
 
+/** What a request of the pod's own says. */
+export interface NewRequest extends Omit<LegRequest, 'cseq' | 'hop'>, Pick<OwnRequest, 'isPrivate'> {
+  /** Changes the finished text. */
+  readonly edit?: ((text: string) => string) | undefined;
+}
+
 /** The callbacks by which the sender of an `OwnRequest` learns its outcome. */
 export interface OwnRequestUser {
   /**
@@ -126,6 +132,8 @@ interface Arrival {
   readonly vias: readonly string[];
 }
 
+const NOT_FORWARDED: ForwardedRequest = { branch: '', credentials: undefined, cseqOut: 0, text: '' };
+
 export interface LegServiceParts extends OwedByesParts, OwedAnswerParts {
   readonly credentials: Credentials;
   readonly knownTargets: KnownTargets;
@@ -160,6 +168,11 @@ export class LegService {
     );
     if (server && flow.via !== undefined) owedResponses.watch(call, from, server);
     return server;
+  }
+
+  /** Applies a request that the pod answers itself to the record. */
+  receive({ call, from, server: { flow, request } }: LegTransaction): void {
+    this.#apply(call, from, { flow, request, vias: request.vias }, NOT_FORWARDED);
   }
 
   /** Applies a request to the record, and writes it for the other endpoint. `request` is its translation by a media relay, if any. */
@@ -229,7 +242,7 @@ export class LegService {
       if (needsAck && isOwn) this.answers.repeat(call);
       then?.();
     };
-    if (durability) writer.save(call, durability, send);
+    if (durability && call.phase.name !== 'ended') writer.save(call, durability, send);
     else send();
     if (needsAck && !isOwn) this.answers.sent(call, from, server.flow);
   }
@@ -264,6 +277,21 @@ export class LegService {
     const invite = new OutgoingInvite({ transactions, wheel: runtime.wheel }, request, TIMER_C_MS);
     server.cancel = (cancel) => invite.cancel(cancel.all(H.Reason));
     invite.send(user);
+  }
+
+  /** Writes a request with the next CSeq of a leg, and sends it. False if this pod lacks the leg's listener. */
+  request(dialog: Dialog, leg: LegIndex, request: NewRequest, user: OwnRequestUser): boolean {
+    const record = editableOf(dialog);
+    const { edit, isPrivate, method } = request;
+    const hop = this.#parts.listeners.newHop(record.legs[leg].listener, record.legs[leg].transport);
+    if (!hop) return false;
+    const text = buildLegRequest(record, leg, {
+      ...request,
+      hop,
+      cseq: takeCSeq(record.legs[leg], record.epoch),
+    });
+    this.open(dialog, leg, { method, text: edit?.(text) ?? text, branch: hop.branch, isPrivate }, user);
+    return true;
   }
 
   /** Sends a finished request to a leg's endpoint, and retransmits it only while the pod may act for the call. */

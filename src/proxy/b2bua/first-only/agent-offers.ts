@@ -12,31 +12,19 @@ import { otherLeg, type LegIndex } from '../../../dialog/record/record.ts';
 import { untranslated } from '../../../dialog/sdp/holds.ts';
 import { buildResponse, directionOf, sdpOf } from '../../../sip/index.ts';
 import type { Runtime } from '../../base/runtime.ts';
-import type { Sites } from '../../base/sites.ts';
 import type { Call } from '../../calls/call.ts';
 import type { CallWriter } from '../../calls/call-writer.ts';
-import type { LegService } from '../../calls/leg-service.ts';
+import type { LegService, LegTransaction } from '../../calls/leg-service.ts';
 import { noteResult } from '../../calls/liveness/call-signs.ts';
 import type { Description } from '../../media/engines/relay-engine.ts';
 import { movesPorts, type MediaSessions } from '../../media/media-sessions.ts';
-import type { ServerHandle } from '../../transactions/handles.ts';
-import type { Transactions } from '../../transactions/transactions.ts';
 import type { Listeners } from '../../transport/listeners.ts';
-
-/** A request of the endpoint of leg `from`, whose other endpoint is an agent. */
-export interface RequestToAgent {
-  readonly call: Call;
-  readonly from: LegIndex;
-  readonly server: ServerHandle;
-}
 
 export interface AgentOffersParts {
   readonly listeners: Listeners;
   readonly media: MediaSessions;
   readonly legService: LegService;
   readonly runtime: Runtime;
-  readonly sites: Sites;
-  readonly transactions: Transactions;
   readonly writer: CallWriter;
 }
 
@@ -49,7 +37,7 @@ export class AgentOffers {
   }
 
   /** Answers an INVITE, UPDATE or PRACK that has been applied to the record. `isGlare`: another offer is unanswered. */
-  answer(received: RequestToAgent, isGlare: boolean): void {
+  answer(received: LegTransaction, isGlare: boolean): void {
     const { call, from, server } = received;
     const { legs } = call.record;
     const { method } = server.request;
@@ -91,7 +79,7 @@ export class AgentOffers {
     });
   }
 
-  #takeOffer(received: RequestToAgent, original: string): void {
+  #takeOffer(received: LegTransaction, original: string): void {
     const { media, writer } = this.#parts;
     const { call, from } = received;
     const { legs } = call.record;
@@ -128,8 +116,8 @@ export class AgentOffers {
     });
   }
 
-  #accept(received: RequestToAgent, sdp: string): void {
-    const { listeners, legService, runtime, sites, transactions, writer } = this.#parts;
+  #accept(received: LegTransaction, sdp: string): void {
+    const { listeners, legService, runtime, writer } = this.#parts;
     const { call, from, server } = received;
     const { request } = server;
     const hop = listeners.hop(call.record.legs[from].listener, call.record.legs[from].transport);
@@ -138,10 +126,7 @@ export class AgentOffers {
       return;
     }
     const nowMs = runtime.wallMs();
-    const text = writer.edit(call, (record) => {
-      if (sites.exist) record.negotiatedMs = nowMs;
-      return accept(record, { from, hop, nowMs, request, sdp });
-    });
+    const text = writer.edit(call, (record) => accept(record, { from, hop, nowMs, request, sdp }));
     noteResult(call, otherLeg(from), request, 200);
     const session = sdp === '' ? '' : `, with ${directionOf(sdp)}`;
     runtime.decisions.aboutCall(
@@ -149,25 +134,28 @@ export class AgentOffers {
       'relay',
       `accepts ${request.method} in place of the server${session}`,
     );
-    writer.save(call, 'answer', () => {
-      transactions.respond(server, 200, text);
-      if (request.method === 'INVITE') legService.answers.repeat(call);
-    });
+    legService.respond(received, { status: 200, text, durability: 'answer', isOwn: true });
   }
 
-  #refuse({ call, from, server }: RequestToAgent, status: number, why: string): void {
-    const { runtime, transactions, writer } = this.#parts;
+  #refuse(received: LegTransaction, status: number, why: string): void {
+    const { legService, runtime, writer } = this.#parts;
+    const { call, from, server } = received;
     const { request } = server;
     writer.edit(call, (record) => {
       forgetRequest(record, from, request);
     });
-    if (call.phase.name !== 'ended') writer.save(call);
+
     noteResult(call, otherLeg(from), request, status);
     runtime.decisions.aboutCall(
       call.record,
       'failed',
       `refuses the offer in ${request.method} in place of the server: ${why}`,
     );
-    transactions.respond(server, status, buildResponse(request, status));
+    legService.respond(received, {
+      status,
+      text: buildResponse(request, status),
+      durability: 'soon',
+      isOwn: true,
+    });
   }
 }

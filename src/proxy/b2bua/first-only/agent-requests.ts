@@ -1,7 +1,6 @@
 import { isAssumed } from '../../../dialog/first-only/assumed-offer.ts';
 import { ANSWERED_METHODS } from '../../../dialog/first-only/messages.ts';
 import { cseqOrder } from '../../../dialog/messages/in-dialog-check.ts';
-import { applyRequest } from '../../../dialog/record/apply.ts';
 import { findOpen } from '../../../dialog/record/open-request.ts';
 import { allows } from '../../../dialog/record/peer-capabilities.ts';
 import { otherLeg, type DialogRecord, type LegIndex } from '../../../dialog/record/record.ts';
@@ -16,13 +15,9 @@ import {
 } from '../../../sip/index.ts';
 import type { Runtime } from '../../base/runtime.ts';
 import type { Call } from '../../calls/call.ts';
-import type { CallWriter } from '../../calls/call-writer.ts';
+import type { LegService, LegTransaction } from '../../calls/leg-service.ts';
 import { noteResult } from '../../calls/liveness/call-signs.ts';
-import type { MeshView } from '../../cluster/mesh-view.ts';
-import type { GatewayPods } from '../../cluster/reach/gateway-pods.ts';
-import type { Transactions } from '../../transactions/transactions.ts';
-import { sourceOf } from '../../transport/flow.ts';
-import type { AgentOffers, RequestToAgent } from './agent-offers.ts';
+import type { AgentOffers } from './agent-offers.ts';
 import type { AgentSounds } from './agent-sounds.ts';
 import type { ReliableResponses } from './reliable-responses.ts';
 
@@ -31,12 +26,9 @@ const ALLOW: HeaderLine = [H.Allow, ['INVITE', 'ACK', 'CANCEL', 'BYE', ...ANSWER
 export interface AgentRequestsParts {
   readonly agentOffers: AgentOffers;
   readonly agentSounds: AgentSounds;
-  readonly gateways: GatewayPods;
-  readonly mesh: MeshView;
+  readonly legService: LegService;
   readonly reliableResponses: ReliableResponses;
   readonly runtime: Runtime;
-  readonly transactions: Transactions;
-  readonly writer: CallWriter;
 }
 
 /** Decides which requests inside a dialog reach an agent, and answers the others. */
@@ -48,7 +40,7 @@ export class AgentRequests {
   }
 
   /** Answers a request that is meant for an agent; false if the request is to be passed on. */
-  take(received: RequestToAgent): boolean {
+  take(received: LegTransaction): boolean {
     const { call, from, server } = received;
     const { request } = server;
     if (reachesAgent(call.record, from, request)) return false;
@@ -65,18 +57,14 @@ export class AgentRequests {
     call.outbox.add(use.bind(undefined, withBody(ack, '')));
   }
 
-  #answer(received: RequestToAgent): void {
-    const { agentOffers, gateways, mesh, reliableResponses, writer } = this.#parts;
+  #answer(received: LegTransaction): void {
+    const { agentOffers, agentSounds, legService, reliableResponses } = this.#parts;
     const { call, from, server } = received;
     const { request } = server;
     const isRepeat = cseqOrder(call.record.legs[from], request) === 'repeat';
     const wasBusy =
       call.phase.name !== 'ringing' && call.record.open.some((open) => !open.acked && open.answer === '');
-    writer.edit(call, (record) => {
-      const source = sourceOf(server.flow, record.legs[from], mesh);
-      if (!source.isAside) gateways.noteRequest(record.legs[from], server.flow);
-      applyRequest(record, from, request, { ...source, branch: '', cseqOut: 0, vias: request.vias });
-    });
+    legService.receive(received);
     if (request.method === 'INVITE' || request.method === 'UPDATE') {
       agentOffers.answer(received, wasBusy);
     } else if (request.method === 'PRACK') {
@@ -86,14 +74,13 @@ export class AgentRequests {
       const status = isRepeat && keyPressIn(request) ? 200 : this.#statusFor(received);
       noteResult(call, otherLeg(from), request, status);
       const text = buildResponse(request, status, { headers: [ALLOW] });
-      writer.save(call, 'request', () => {
-        this.#parts.transactions.respond(server, status, text);
-        this.#parts.agentSounds.playKeys(call, otherLeg(from));
+      legService.respond(received, { status, text, durability: 'request', isOwn: true }, () => {
+        agentSounds.playKeys(call, otherLeg(from));
       });
     }
   }
 
-  #statusFor({ call, from, server: { request } }: RequestToAgent): number {
+  #statusFor({ call, from, server: { request } }: LegTransaction): number {
     const { agentSounds, runtime } = this.#parts;
     const key = request.method === 'INFO' ? keyPressIn(request) : undefined;
     if (key && agentSounds.addKey(call, otherLeg(from), key)) return 200;

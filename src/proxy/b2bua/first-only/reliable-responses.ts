@@ -3,6 +3,7 @@ import { lists } from '../../../dialog/first-only/messages.ts';
 import { H, MessageEdit, parseMessage, parseRAck, sdpOf, SipMessage, withBody } from '../../../sip/index.ts';
 import type { Runtime } from '../../base/runtime.ts';
 import type { Call } from '../../calls/call.ts';
+import type { LegService } from '../../calls/leg-service.ts';
 import type { ServerHandle } from '../../transactions/handles.ts';
 import type { Transactions } from '../../transactions/transactions.ts';
 import type { OwnPracks } from './own-pracks.ts';
@@ -22,6 +23,7 @@ interface Sequence {
 }
 
 export interface ReliableResponsesParts {
+  readonly legService: LegService;
   readonly ownPracks: OwnPracks;
   readonly runtime: Runtime;
   readonly transactions: Transactions;
@@ -57,7 +59,8 @@ export class ReliableResponses {
     const { legs } = call.record;
     if (legs[1].firstOnly && !legs[0].firstOnly && lists(server.request, H.Require, '100rel'))
       this.#sendReliably(call, server, given, write);
-    else this.#parts.transactions.respond(server, given.status, write(given));
+    else
+      this.#parts.legService.respond({ call, from: 0, server }, { status: given.status, text: write(given) });
   }
 
   #sendReliably(
@@ -66,7 +69,7 @@ export class ReliableResponses {
     given: SipMessage,
     write: (response: SipMessage) => string,
   ): void {
-    const { runtime, transactions } = this.#parts;
+    const { legService, runtime, transactions } = this.#parts;
     const { legs } = call.record;
     const sequence = this.#sequences.get(call) ?? newSequence(runtime);
     this.#sequences.set(call, sequence);
@@ -88,7 +91,7 @@ export class ReliableResponses {
         release(sequence);
         return;
       }
-      transactions.respond(server, response.status, text);
+      legService.respond({ call, from: 0, server }, { status: response.status, text });
       runtime.wheel.set((waitedFor + 1) * transactions.timers.t1, repeat, 2 * waitedFor + 1);
     };
     repeat(0);
