@@ -179,7 +179,11 @@ export class LegService {
   forward({ call, from, server }: LegTransaction, request: SipMessage, hop: Hop): Forwarded {
     const forwarded = forwardRequest(call[EDIT], from, request, hop);
     const applied = this.#apply(call, from, { flow: server.flow, request, vias: request.vias }, forwarded);
-    return { ...forwarded, applied, text: this.#withOwnAllow(call, otherLeg(from), request, forwarded.text) };
+    return {
+      ...forwarded,
+      applied,
+      text: this.#withOwnAllow(call, otherLeg(from), request.has(H.Allow), forwarded.text),
+    };
   }
 
   /** Applies the ACK of a 2xx to the record, and passes it on along `onward` unless the other endpoint needs none. */
@@ -213,7 +217,12 @@ export class LegService {
     hop: LegHop,
   ): { text: string; applied: Applied } {
     const relayed = forwardResponse(call[EDIT], otherLeg(to), exchange, hop);
-    const text = this.#withOwnAllow(call, to, exchange.response, relayed);
+    const text = this.#withOwnAllow(
+      call,
+      to,
+      exchange.request.toTag === '' || exchange.response.has(H.Allow),
+      relayed,
+    );
     call.noteChange();
     return {
       text,
@@ -233,9 +242,10 @@ export class LegService {
   respond({ call, from, server }: LegTransaction, response: LegResponse, then?: () => void): void {
     const { gateways, runtime, sites, transactions, writer } = this.#parts;
     const { durability, isOwn = false, status, text } = response;
-    const { method } = server.request;
+    const { method, toTag } = server.request;
     const needsAck = durability === 'answer' && acceptsInvite({ method, status });
-    if (!isOwn) gateways.noteOwnResponse(call[EDIT].legs[from], server.flow, { method, status });
+    if (!isOwn && toTag !== '')
+      gateways.noteOwnResponse(call[EDIT].legs[from], server.flow, { method, status });
     if (durability === 'answer' && sites.exist) call[EDIT].negotiatedMs = runtime.wallMs();
     const send = (): void => {
       transactions.respond(server, status, text);
@@ -245,6 +255,27 @@ export class LegService {
     if (durability && call.phase.name !== 'ended') writer.save(call, durability, send);
     else send();
     if (needsAck && !isOwn) this.answers.sent(call, from, server.flow);
+  }
+
+  /**
+   * Confirms a ringing call, and sends the caller its 2xx once a standby has the call. `beforeSending` learns whether one
+   * has, and may make the call's outbox wait.
+   */
+  confirm(
+    call: Call,
+    server: ServerHandle,
+    { status, text }: LegResponse,
+    beforeSending: (isSafe: boolean) => void,
+  ): void {
+    const { runtime, transactions, writer } = this.#parts;
+    writer.answered(call, (isSafe) => {
+      beforeSending(isSafe);
+      call.outbox.add(() => {
+        call.answerWaitMs = Math.round(runtime.wallMs() - call.record.answeredMs);
+        transactions.respond(server, status, text);
+        this.answers.sent(call, 0, server.flow);
+      });
+    });
   }
 
   /** What answers the challenges to one forwarded request, so that its sender does not see them. */
@@ -440,9 +471,12 @@ export class LegService {
     });
   }
 
-  /** Adds the pod's support for transfers to a message that has an Allow header, since an endpoint goes by the last Allow that it has got. */
-  #withOwnAllow(call: Call, to: LegIndex, given: SipMessage, text: string): string {
-    return given.has(H.Allow) ? allowingTransfers(this.#parts.knownTargets, call, to, text) : text;
+  /**
+   * Adds the pod's support for transfers to the responses to a first INVITE, and to any message with an Allow header, since an
+   * endpoint goes by the last Allow that it has got.
+   */
+  #withOwnAllow(call: Call, to: LegIndex, isDue: boolean, text: string): string {
+    return isDue ? allowingTransfers(this.#parts.knownTargets, call, to, text) : text;
   }
 
   #openAt(flow: Flow, record: DialogRecord, request: OwnRequest, user: OwnRequestUser): void {

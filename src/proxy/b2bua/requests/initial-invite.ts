@@ -27,13 +27,11 @@ import type { ClientRequest, ServerHandle } from '../../transactions/handles.ts'
 import type { Transactions } from '../../transactions/transactions.ts';
 import type { ReliableResponses } from '../first-only/reliable-responses.ts';
 import { CANCELLED, NO_MEDIA_RELAY, SERVERS_FULL, unanswered } from './call-failures.ts';
-import { applyCalleeResponse } from './callee-response.ts';
 import type { CalleeSearch } from './callee-search.ts';
 import { countWithTarget, isHungUp, type SearchStart, type SearchUser } from './callee-search.ts';
 import type { ExclusiveInvite } from './exclusive-invite.ts';
 import { type ExclusiveStart } from './exclusive-invite.ts';
 import { Forks } from '../../calls/ringing/forks.ts';
-import type { KnownTargets } from '../../transport/known-targets.ts';
 import { LateAnswers } from './late-answers.ts';
 import { continueRecord, type NewCall, type NewRecord } from './new-call.ts';
 import type { ReconnectedCallers } from './reconnected-callers.ts';
@@ -47,7 +45,6 @@ export interface InitialInviteParts {
   readonly cdrs: CdrWriter;
   readonly closer: CallCloser;
   readonly consents: ConsentTaker;
-  readonly knownTargets: KnownTargets;
   readonly limitReports: LimitReports;
   readonly marks: RequestMarks;
   readonly media: MediaSessions;
@@ -328,26 +325,21 @@ export class InitialInvite implements SearchUser, Setup {
       return;
     }
     const { text, applied } = this.#translate(response);
-    const deliver = (): void => {
-      this.#parts.transactions.respond(this.#server, response.status, text);
-    };
+    const { legService, ringing } = this.#parts;
     if (!applied.completesOfferAnswer) {
-      deliver();
+      legService.respond({ call, from: 0, server: this.#server }, { status: response.status, text });
       return;
     }
 
     this.#parts.consents.answered(call, this.#server.request, response);
     this.#runtime.metrics.callsAnswered.inc();
     this.#keepWhileNeeded(response.callId);
-    const { legService, writer, ringing } = this.#parts;
-    writer.answered(call, (isSafe) => {
-      this.#exclusive.beforeAnswering(isSafe);
-      call.outbox.add(() => {
-        call.answerWaitMs = Math.round(this.#runtime.wallMs() - call.record.answeredMs);
-        deliver();
-        legService.answers.sent(call, 0, this.#server.flow);
-      });
-    });
+    legService.confirm(
+      call,
+      this.#server,
+      { status: response.status, text },
+      this.#exclusive.beforeAnswering.bind(this.#exclusive),
+    );
     ringing.end(this.#copy);
   }
 
@@ -383,7 +375,8 @@ export class InitialInvite implements SearchUser, Setup {
   }
 
   #translate(response: SipMessage): { text: string; applied: Applied } {
-    return applyCalleeResponse(this.#parts, this.#call, { response, request: this.#invite }, this.#callerHop);
+    const exchange = { response, request: this.#invite, vias: this.#invite.vias };
+    return this.#parts.legService.forwardResponse(this.#call, 0, exchange, this.#callerHop);
   }
 
   /**

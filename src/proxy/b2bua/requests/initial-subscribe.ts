@@ -11,6 +11,7 @@ import type { Call } from '../../calls/call.ts';
 import type { CallCloser } from '../../calls/ending/call-closer.ts';
 import type { Calls } from '../../calls/call-table.ts';
 import type { CallWriter } from '../../calls/call-writer.ts';
+import type { LegService } from '../../calls/leg-service.ts';
 import type { GatewayPods } from '../../cluster/reach/gateway-pods.ts';
 import type { Credentials, SentRequest } from '../../routing/targets/credentials.ts';
 import { LogIn } from '../../routing/targets/log-in.ts';
@@ -25,6 +26,7 @@ export interface InitialSubscribeParts {
   readonly closer: CallCloser;
   readonly credentials: Credentials;
   readonly gateways: GatewayPods;
+  readonly legService: LegService;
   readonly listeners: Listeners;
   readonly newRecord: NewRecord;
   readonly responder: Responder;
@@ -147,7 +149,7 @@ export class InitialSubscribe {
   }
 
   #answer(response: SipMessage): void {
-    const { writer, transactions } = this.#parts;
+    const { legService, writer } = this.#parts;
     const call = this.#call;
     const { request } = this.#server;
     const isAccepted = response.status < 300;
@@ -164,6 +166,6 @@ export class InitialSubscribe {
       const nowMs = this.#runtime.wallMs();
       writer.change(call, (record) => applyResponse(record, 1, exchange, { text, nowMs }));
     }
-    transactions.respond(this.#server, response.status, text);
+    legService.respond({ call, from: 0, server: this.#server }, { status: response.status, text });
   }
 }

@@ -14,6 +14,7 @@ import type { Setup } from '../../calls/call-phase.ts';
 import type { Call } from '../../calls/call.ts';
 import type { Calls } from '../../calls/call-table.ts';
 import type { CallWriter } from '../../calls/call-writer.ts';
+import type { LegService } from '../../calls/leg-service.ts';
 import type { CallEnd } from '../../cdr/cdr.ts';
 import type { CdrWriter } from '../../cdr/cdr-writer.ts';
 import type { Answer } from '../../calls/liveness/cross-check.ts';
@@ -28,14 +29,12 @@ import type { MeshView } from '../../cluster/mesh-view.ts';
 import type { Dispatcher } from '../../b2bua/dispatch/dispatcher.ts';
 import type { MediaSessions } from '../../media/media-sessions.ts';
 import { CANCELLED } from '../../b2bua/requests/call-failures.ts';
-import { applyCalleeResponse } from '../../b2bua/requests/callee-response.ts';
 import type { Consents } from '../server-replacement/consents.ts';
 import type { Challenges } from '../../routing/targets/challenges.ts';
 import { shiftedLimits, type TimeLimits } from '../../routing/routes/time-limits.ts';
 import type { ServerHandle } from '../../transactions/handles.ts';
 import type { Transactions } from '../../transactions/transactions.ts';
 import type { Flow } from '../../transport/flow.ts';
-import type { KnownTargets } from '../../transport/known-targets.ts';
 import type { Listeners } from '../../transport/listeners.ts';
 import type { CallTakeover } from './call-takeover.ts';
 import type { SoughtCaller } from './caller-search.ts';
@@ -55,9 +54,9 @@ export interface InheritedInviteParts {
   readonly challenges: Challenges;
   readonly closer: CallCloser;
   readonly consents: Consents;
+  readonly legService: LegService;
   readonly liveness: Liveness;
   readonly gateways: GatewayPods;
-  readonly knownTargets: KnownTargets;
   readonly listeners: Listeners;
   readonly media: MediaSessions;
   readonly mesh: MeshView;
@@ -258,17 +257,17 @@ export class InheritedInvite {
   }
 
   #connect(call: Call, server: ServerHandle, response: SipMessage): void {
-    const { callTakeover, consents, listeners, runtime, transactions, writer } = this.#parts;
+    const { callTakeover, consents, legService, listeners, runtime, transactions, writer } = this.#parts;
     const request = this.#invite;
 
     const hop = listeners.hop(server.flow.listener, server.flow.transport);
     if (!hop) return;
-    const { text } = applyCalleeResponse(this.#parts, call, { response, request }, hop);
+    const { text } = legService.forwardResponse(call, 0, { response, request, vias: request.vias }, hop);
     consents.answered(call, request, response);
     runtime.metrics.callsAnswered.inc();
     runtime.metrics.ringingResumed.inc();
     writer.answered(call, () => {
-      transactions.respond(server, response.status, text);
+      legService.respond({ call, from: 0, server }, { status: response.status, text });
       transactions.release(server);
       callTakeover.answered(call);
     });
