@@ -3,21 +3,20 @@
 // longer needed.
 
 import { replacementOf, withLeg } from '../../../dialog/record/either-leg.ts';
-import { takeCSeq } from '../../../dialog/messages/epoch-cseq.ts';
-import { contactOf, type Hop } from '../../../dialog/addresses/hop.ts';
-import { buildLegRequest } from '../../../dialog/messages/local-request.ts';
-import type { EditableLeg, EditableRecord, Leg, LegIndex } from '../../../dialog/record/record.ts';
+import { contactOf } from '../../../dialog/addresses/hop.ts';
+import type { EditableLeg, Leg, LegIndex } from '../../../dialog/record/record.ts';
 import type { Transfer } from '../../../dialog/record/transfer-record.ts';
 import { forgetLeg } from '../../../policy/replacement/steps.ts';
 import { referrerOf } from '../../../policy/replacement/transfer-steps.ts';
 import type { TimingWheel } from '../../../runtime/timing-wheel.ts';
 import { formatReason, H, reasonPhrase, type HeaderLine } from '../../../sip/index.ts';
 import type { Runtime } from '../../base/runtime.ts';
+import type { Obstacle } from '../../calls/call-rights.ts';
 import type { Call } from '../../calls/call.ts';
 import type { CallCloser } from '../../calls/ending/call-closer.ts';
 import type { CallWriter } from '../../calls/call-writer.ts';
 import type { Operations } from '../../calls/operations/operations.ts';
-import type { LegService } from '../../calls/leg-service.ts';
+import type { LegService, NewRequest } from '../../calls/leg-service.ts';
 import type { Pacer, Turn } from '../../calls/pacer.ts';
 import type { MeshView } from '../../cluster/mesh-view.ts';
 import type { SiteReach } from '../../cluster/reach/site-reach.ts';
@@ -30,8 +29,8 @@ export const LONGEST_TRANSFER_MS = 600_000;
 /** How often the last NOTIFY is sent at most, if it is challenged, overtaken or unanswered. */
 const MAX_SENDINGS = 3;
 const REPEAT_MS = 500;
-/** The phases in which this pod sends the NOTIFYs. In any other phase, the next owner does. */
-const AT_THIS_POD: readonly string[] = ['up', 'ending', 'ended'];
+/** The obstacles despite which this pod sends the NOTIFYs. With any other, the next owner does. */
+const AT_THIS_POD: readonly Obstacle[] = ['noLease', 'ended'];
 
 /** One NOTIFY. */
 interface Report extends RunningTransfer {
@@ -113,17 +112,17 @@ export class TransferReports {
   }
 
   #queue(report: Report): void {
-    const { mesh, pacer } = this.#parts;
+    const { pacer } = this.#parts;
     const { call, referrer, transfer } = report;
     const run = (): Turn => {
-      const { outbox, phase, record } = call;
+      const { outbox, record } = call;
+      const obstacle = call.whyNot('conclude');
       if (report.status < 200 && record.transfer !== transfer) return 'needless';
-      if (!AT_THIS_POD.includes(phase.name)) {
+      if (obstacle && !AT_THIS_POD.includes(obstacle)) {
         this.#concluding.delete(transfer);
         return 'needless';
       }
-      if ((phase.name !== 'ended' && !mesh.mayAct(record.shard)) || this.#isPartitioned(report))
-        return 'later';
+      if (obstacle === 'noLease' || this.#isPartitioned(report)) return 'later';
       outbox.add(this.#send.bind(this, report));
       return 'sent';
     };
@@ -139,31 +138,21 @@ export class TransferReports {
   }
 
   #send(report: Report): void {
-    const { listeners, legService, wheel, writer } = this.#parts;
+    const { legService, wheel, writer } = this.#parts;
     const { call, sendings, status, transfer } = report;
     const dialog = writer.edit(call, (record) =>
       withLeg(record, transfer.leg, referrerOf(record, transfer) ?? report.referrer),
     );
     const referrer = dialog.legs[transfer.leg];
-    const hop = listeners.newHop(referrer.listener, referrer.transport);
+
     const settle = (isRepeated: boolean, credentials?: readonly HeaderLine[]): void => {
       if (status < 200) return;
       if (isRepeated && sendings < MAX_SENDINGS)
         wheel.set(REPEAT_MS, this.#queue.bind(this, { ...report, credentials, sendings: sendings + 1 }));
       else this.#release(report);
     };
-    if (!hop) {
-      settle(false);
-      return;
-    }
-    const request = {
-      method: 'NOTIFY',
-      text: writeNotify(dialog, report, hop),
-      branch: hop.branch,
-      isPrivate: call.phase.name === 'ended',
-    };
-    if (call.record.transfer === transfer && ['up', 'ending'].includes(call.phase.name)) writer.save(call);
-    legService.open(dialog, transfer.leg, request, {
+    const request = { ...notifyOf(report), isPrivate: call.phase.name === 'ended' };
+    const isSent = legService.request(dialog, transfer.leg, request, {
       response: (response, _flow, credentials) => {
         // After the end of the call, the BYE is sent again, since the NOTIFY may have overtaken it, and it then gets
         // 500.
@@ -179,6 +168,9 @@ export class TransferReports {
         );
       },
     });
+    if (!isSent) settle(false);
+    else if (call.record.transfer === transfer && ['up', 'ending'].includes(call.phase.name))
+      writer.save(call);
   }
 
   #release({ call, transfer }: RunningTransfer): void {
@@ -192,17 +184,16 @@ export class TransferReports {
   }
 }
 
-function writeNotify(
-  dialog: EditableRecord,
-  { credentials = [], seconds = LONGEST_TRANSFER_MS / 1_000, status, transfer }: Report,
-  hop: Hop,
-): string {
+function notifyOf({
+  credentials = [],
+  seconds = LONGEST_TRANSFER_MS / 1_000,
+  status,
+  transfer,
+}: Report): NewRequest {
   const whileOpen = seconds > 0 ? `active;expires=${String(seconds)}` : 'terminated;reason=timeout';
   const state = status < 200 ? whileOpen : 'terminated;reason=noresource';
-  return buildLegRequest(dialog, transfer.leg, {
+  return {
     method: 'NOTIFY',
-    hop,
-    cseq: takeCSeq(dialog.legs[transfer.leg], dialog.epoch),
     extraHeaders: [
       [H.Event, `refer;id=${String(transfer.cseq)}`],
       [H.SubscriptionState, state],
@@ -212,5 +203,5 @@ function writeNotify(
       type: 'message/sipfrag;version=2.0',
       text: `SIP/2.0 ${String(status)} ${reasonPhrase(status)}\r\n`,
     },
-  });
+  };
 }
