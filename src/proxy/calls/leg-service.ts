@@ -32,7 +32,7 @@ import { LogIn } from '../routing/targets/log-in.ts';
 import type { ClientUser, ClientRequest, ServerHandle } from '../transactions/handles.ts';
 import { requestHash } from '../transactions/request-hash.ts';
 import { acceptsInvite } from '../transactions/responses.ts';
-import { flowTo, type Flow, sourceOf } from '../transport/flow.ts';
+import { flowTo, type Flow, sourceOf, legAt } from '../transport/flow.ts';
 import type { KnownTargets } from '../transport/known-targets.ts';
 import type { Listeners } from '../transport/listeners.ts';
 import type { CallWriter, Durability } from './call-writer.ts';
@@ -231,6 +231,31 @@ export class LegService {
         nowMs: this.#parts.runtime.wallMs(),
       }),
     };
+  }
+
+  /** Moves a leg to the listener and flow at which its endpoint has sent a target refresh. */
+  move(call: Call, from: LegIndex, flow: Flow, isDirect: boolean): void {
+    const { gateways, knownTargets, listeners, mesh, writer } = this.#parts;
+    const { connectedTo, listener, peer, transport } = legAt(flow, mesh.pod);
+    writer.change(call, ({ legs }) => {
+      const leg = legs[from];
+      gateways.noteRequest(leg, flow);
+      Object.assign(leg, {
+        listener,
+        transport,
+        peer,
+        connectedTo,
+        isDirect,
+        balancedTo: '',
+        answerSource: undefined,
+        listenerContact: listeners.contactOf(listener, transport),
+        stableContact: knownTargets.contactOf(leg.target, listener),
+        firstContact: leg.target === '' ? '' : leg.firstContact || leg.remoteTarget,
+        firstListener: leg.firstListener || leg.listener,
+        firstPeer: leg.firstPeer ?? leg.peer,
+      } satisfies Partial<Leg>);
+    });
+    call.slot.offers?.moved(from);
   }
 
   /** The endpoint of a leg has responded to a request that has left along this flow. */

@@ -3,12 +3,9 @@ import type { DialogRecord, Leg, LegIndex } from '../../../dialog/record/record.
 import type { Accounts } from '../../base/accounts/accounts.ts';
 import type { Runtime } from '../../base/runtime.ts';
 import type { Call } from '../../calls/call.ts';
-import type { CallWriter } from '../../calls/call-writer.ts';
-import type { MeshView } from '../../cluster/mesh-view.ts';
-import type { GatewayPods } from '../../cluster/reach/gateway-pods.ts';
+import type { LegService } from '../../calls/leg-service.ts';
 import type { ServerHandle } from '../../transactions/handles.ts';
-import { legAt, type Flow } from '../../transport/flow.ts';
-import type { KnownTargets } from '../../transport/known-targets.ts';
+import type { Flow } from '../../transport/flow.ts';
 import type { Listeners } from '../../transport/listeners.ts';
 import type { CallSources } from '../admission/call-sources.ts';
 
@@ -18,13 +15,10 @@ const IN_SUBSCRIPTION: ReadonlySet<string> = new Set(['NOTIFY', 'SUBSCRIBE']);
 
 export interface ListenerMovesParts {
   readonly accounts: Accounts;
-  readonly gateways: GatewayPods;
-  readonly knownTargets: KnownTargets;
+  readonly legService: LegService;
   readonly listeners: Listeners;
-  readonly mesh: MeshView;
   readonly runtime: Runtime;
   readonly sources: CallSources;
-  readonly writer: CallWriter;
 }
 
 /** Moves a leg to the listener at which its endpoint sends a target refresh, as a phone does that changes its IP version. */
@@ -53,7 +47,7 @@ export class ListenerMoves {
       'path',
       obstacle ? `does not move ${change}: ${obstacle}` : `moves ${change}`,
     );
-    if (obstacle === undefined) this.#move(call, from, flow, request.vias.length === 1);
+    if (obstacle === undefined) this.#parts.legService.move(call, from, flow, request.vias.length === 1);
     return obstacle === undefined;
   }
 
@@ -68,29 +62,5 @@ export class ListenerMoves {
     if (leg.login === '') return sources.admits(flow) ? undefined : 'its new address is not in the sources';
     const account = accounts.of({ listener, login: leg.login });
     return account && account.isDisabled !== true ? undefined : 'its account is unknown or disabled there';
-  }
-
-  #move(call: Call, from: LegIndex, flow: Flow, isDirect: boolean): void {
-    const { gateways, knownTargets, listeners, mesh, writer } = this.#parts;
-    const { connectedTo, listener, peer, transport } = legAt(flow, mesh.pod);
-    writer.change(call, ({ legs }) => {
-      const leg = legs[from];
-      gateways.noteRequest(leg, flow);
-      Object.assign(leg, {
-        listener,
-        transport,
-        peer,
-        connectedTo,
-        isDirect,
-        balancedTo: '',
-        answerSource: undefined,
-        listenerContact: listeners.contactOf(listener, transport),
-        stableContact: knownTargets.contactOf(leg.target, listener),
-        firstContact: leg.target === '' ? '' : leg.firstContact || leg.remoteTarget,
-        firstListener: leg.firstListener || leg.listener,
-        firstPeer: leg.firstPeer ?? leg.peer,
-      } satisfies Partial<Leg>);
-    });
-    call.slot.offers?.moved(from);
   }
 }

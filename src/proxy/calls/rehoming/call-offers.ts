@@ -308,8 +308,8 @@ export class CallOffers implements OwnOffers {
         if (isReplaced(call.record, leg, sentOn)) return;
         reached.add(flow, runtime.monotonicMs());
         this.#rehomed?.responded(leg, message, flow);
+        legService.noteResponse(call, leg, flow, message);
         this.#parts.writer.edit(call, ({ legs }) => {
-          gateways.noteResponse(legs[leg], flow, message);
           this.#parts.nextHops.noteResponse(legs[leg]);
         });
         const othersReached = this.#reachesOthers(flow);

@@ -12,7 +12,6 @@ import { wholeReinvite } from '../../../dialog/messages/whole-reinvite.ts';
 import type { TimingWheel } from '../../../runtime/timing-wheel.ts';
 import { flat, H, parseMessage, SipMessage, type HeaderLine } from '../../../sip/index.ts';
 import type { Reconnections } from '../../cluster/flows/reconnections.ts';
-import type { GatewayPods } from '../../cluster/reach/gateway-pods.ts';
 import type { MeshView } from '../../cluster/mesh-view.ts';
 import type { NextHops } from '../../routing/next-hop/next-hop.ts';
 import type { Transactions } from '../../transactions/transactions.ts';
@@ -36,7 +35,6 @@ const EARLY_DIALOGS = [1, 2, 3];
 
 export interface InheritedCalleeParts {
   readonly liveness: Liveness;
-  readonly gateways: GatewayPods;
   readonly listeners: Listeners;
   readonly mesh: MeshView;
   readonly nextHops: NextHops;
@@ -204,7 +202,7 @@ export class InheritedCallee {
   }
 
   #send(question: CalleeQuestion, count: number, extraHeaders: readonly HeaderLine[]): void {
-    const { gateways, wheel } = this.#parts;
+    const { legService, wheel } = this.#parts;
     const [, callee] = this.#record.legs;
     let state: 'silent' | 'heard' | 'denied' = 'silent';
     const failed = (): void => {
@@ -227,7 +225,7 @@ export class InheritedCallee {
       if (state === 'silent') state = 'heard';
       const mayPass = !this.#ringsFor && mayPassLater(status, credentials);
       if (question.whole) this.#followNewCall(invite, message, question.whole.ringing);
-      gateways.noteResponse(callee, flow, message);
+      legService.noteResponse(this.#record, 1, flow, message);
       if (status === 481) this.#tags.delete(callee.remoteTag);
       if (mayPass && count < MAX_QUESTIONS) {
         wheel.set(
@@ -302,27 +300,13 @@ export class InheritedCallee {
    * but answers an UPDATE with 500. In a live dialog, a 500 would have a Retry-After (RFC 3311 §5.2).
    */
   #askByUpdate({ edit }: CalleeQuestion, denied: () => void): void {
-    const { listeners, legService } = this.#parts;
-    const record = this.#record;
-    const [, callee] = record.legs;
-    const hop = listeners.newHop(callee.listener, callee.transport);
-    if (!hop || !this.#mayAct()) return;
-    const written = buildLegRequest(record, 1, {
-      method: 'UPDATE',
-      hop,
-      cseq: takeCSeq(callee, record.epoch),
-    });
+    if (!this.#mayAct()) return;
     const response = (message: SipMessage): void => {
       if (message.status === 481 || (message.status === 500 && message.get(H.RetryAfter) === undefined))
         denied();
     };
-    const request = {
-      method: 'UPDATE',
-      text: edit?.(written) ?? written,
-      branch: hop.branch,
-      isPrivate: this.#isPrivate,
-    };
-    legService.open(record, 1, request, { response, failed: () => undefined });
+    const request = { method: 'UPDATE', edit, isPrivate: this.#isPrivate } as const;
+    this.#parts.legService.request(this.#record, 1, request, { response, failed: () => undefined });
   }
 }
 
