@@ -16,6 +16,7 @@ import { forwardResponse, type Exchange } from '../../dialog/messages/forward-re
 import { buildLegRequest, type LegRequest } from '../../dialog/messages/local-request.ts';
 import { applyRequest, applyResponse, type Applied } from '../../dialog/record/apply.ts';
 import { hasReferrerLeft } from '../../dialog/record/either-leg.ts';
+import { abilitiesOf } from '../../dialog/record/leg-abilities.ts';
 import {
   otherLeg,
   type DialogRecord,
@@ -445,7 +446,7 @@ export class LegService {
   /** Sends a request without a body to a leg's endpoint. `done` gets the status of the response, 408 without one. */
   ping(dialog: Dialog, leg: LegIndex, ping: Ping, done: (status: number) => void): void {
     const record = editableOf(dialog);
-    if (record.legs[leg].firstOnly) {
+    if (!abilitiesOf(record.legs[leg]).takesChecks) {
       done(NOT_ASKED);
       return;
     }

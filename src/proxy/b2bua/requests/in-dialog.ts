@@ -1,4 +1,5 @@
 import { ANY_REFER, legOfRequest } from '../../../dialog/messages/in-dialog-check.ts';
+import { abilitiesOf } from '../../../dialog/record/leg-abilities.ts';
 import { allows } from '../../../dialog/record/peer-capabilities.ts';
 import { otherLeg, type LegIndex } from '../../../dialog/record/record.ts';
 import { noteRemoteCSeq } from '../../../dialog/messages/skipped-cseqs.ts';
@@ -83,7 +84,7 @@ export class InDialogRequests {
 
   #passAck(call: Call, from: LegIndex, ack: SipMessage, flow: Flow): void {
     const { agentRequests, legService, media, nextHops } = this.#parts;
-    const translator = call.record.legs[otherLeg(from)].firstOnly ? agentRequests : media;
+    const translator = abilitiesOf(call.record.legs[otherLeg(from)]).takesOffers ? media : agentRequests;
     translator.translate(call, from, ack, (request) => {
       const forward = legService.forwardAck.bind(legService, call, from, { flow, request });
       call.outbox.after(nextHops.ofCall.bind(nextHops, call, otherLeg(from)), forward);
@@ -128,7 +129,11 @@ export class InDialogRequests {
       });
       return;
     }
-    if (call.record.legs[otherLeg(from)].firstOnly && this.#parts.agentRequests.take(received)) return;
+    if (
+      !abilitiesOf(call.record.legs[otherLeg(from)]).takesOffers &&
+      this.#parts.agentRequests.take(received)
+    )
+      return;
     if (request.method === 'INFO') playKey(this.#parts, received, this.#relay.bind(this, received));
     else this.#relay(received);
   }

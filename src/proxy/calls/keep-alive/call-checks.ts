@@ -1,5 +1,6 @@
 import { hasStableContact } from '../../../dialog/addresses/hop.ts';
 import { noteUnattended } from '../../../dialog/record/last-alive.ts';
+import { abilitiesOf } from '../../../dialog/record/leg-abilities.ts';
 import { otherLeg, type LegIndex } from '../../../dialog/record/record.ts';
 import type { ProxyConfig } from '../../../schema/config/proxy-config.ts';
 import { BOTH_LEGS, type Call } from '../call.ts';
@@ -57,7 +58,7 @@ export class CallChecks {
     const { config, liveness } = this.#parts;
     const { answeredMs, id, legs } = call.record;
     const leg = legs[index];
-    if (leg.firstOnly) return Infinity;
+    if (!abilitiesOf(leg).takesChecks) return Infinity;
     const spreadMs = parseInt(id.slice(-6), 16) % SPREAD_MS;
     const straysSinceMs = this.#straysSinceMs(call, index);
     // Other proofs do not put this check off, since the endpoint may accept an OPTIONS in any dialog.

@@ -1,3 +1,4 @@
+import { abilitiesOf } from '../../../dialog/record/leg-abilities.ts';
 import { giveUpAcks } from '../../../dialog/record/open-request.ts';
 import type { LegIndex } from '../../../dialog/record/record.ts';
 import type { ProxyConfig } from '../../../schema/config/proxy-config.ts';
@@ -50,7 +51,9 @@ export class KeepAlive {
     if (!settings) return Infinity;
     if (!states) return 0;
     return Math.min(
-      ...BOTH_LEGS.map((leg) => (legs[leg].firstOnly ? Infinity : dueMsOf(states[leg], settings))),
+      ...BOTH_LEGS.map((leg) =>
+        abilitiesOf(legs[leg]).takesChecks ? dueMsOf(states[leg], settings) : Infinity,
+      ),
     );
   }
 

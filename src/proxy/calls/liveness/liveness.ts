@@ -5,6 +5,7 @@
 
 import { hasReferrerLeft } from '../../../dialog/record/either-leg.ts';
 import { noteInCall, provesAlive } from '../../../dialog/record/last-alive.ts';
+import { abilitiesOf } from '../../../dialog/record/leg-abilities.ts';
 import { otherLeg, type Leg, type LegIndex } from '../../../dialog/record/record.ts';
 import { EDIT, type Dialog } from '../../base/edit-key.ts';
 import { SilenceTimer } from '../../base/silence-timer.ts';
@@ -99,7 +100,7 @@ export class Liveness {
   mayAsk(call: Call, leg: LegIndex): boolean {
     const { record, slot } = call;
     if (!call.may('act') || record.subscription || slot.offers?.isDue(leg)) return false;
-    return !record.legs[leg].firstOnly && !hasReferrerLeft(record, leg);
+    return abilitiesOf(record.legs[leg]).takesChecks && !hasReferrerLeft(record, leg);
   }
 
   /**

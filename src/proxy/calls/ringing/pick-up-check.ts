@@ -1,6 +1,7 @@
 // Finds out whether a callee has picked up while its responses went to a dead pod: the owner of its call, or the
 // gateway through which it was called. The INVITE is cancelled, and a re-INVITE then asks for the answer (design §7).
 
+import { abilitiesOf } from '../../../dialog/record/leg-abilities.ts';
 import type { EditableLeg, EditableRecord } from '../../../dialog/record/record.ts';
 import { H, MessageEdit, parseMessage, sdpOf, SipMessage } from '../../../sip/index.ts';
 import type { Runtime } from '../../base/runtime.ts';
@@ -86,7 +87,8 @@ export class PickUpCheck {
     this.cancel((isInTime) => {
       if (!this.callee.isOpen) return;
       // An agent takes no re-INVITE, so it is called again.
-      if (isInTime && this.callee.mayHaveDialog && !this.record.legs[1].firstOnly) this.#ask(question);
+      if (isInTime && this.callee.mayHaveDialog && abilitiesOf(this.record.legs[1]).takesOffers)
+        this.#ask(question);
       else question.missed(isInTime);
     });
   }
