@@ -25,7 +25,7 @@ export interface Client {
   readonly hasToken: boolean;
   /** Whether the address is that of a proxy in between, which gives no rights. */
   readonly isForwarded: boolean;
-  /** Whether the client has a token. A pod without tokens accepts the clients on its machine instead. */
+  /** Whether the client has a token. A pod without tokens accepts root and its own user on its machine instead. */
   readonly hasAccess: boolean;
   /** Whether the client has `http.adminToken`. A pod without one accepts the clients on its machine that have access. */
   readonly isAdmin: boolean;
@@ -41,11 +41,15 @@ export interface AccessRules {
   readonly isManaged?: boolean;
 }
 
-/** Finds out what rights the sender of a request has. `given` is the token in the request. */
+/**
+ * Finds out what rights the sender of a request has. `given` is the token in the request. `isOwner`: the client runs as root or as
+ * the pod's user, who can read its keys anyway.
+ */
 export function clientOf(
   request: IncomingMessage,
   given: string | null,
   { adminToken, isManaged = false, token }: AccessRules,
+  isOwner: boolean,
 ): Client {
   const { localAddress, remoteAddress = '' } = request.socket;
   const isOnMachine = remoteAddress !== '' && (remoteAddress === localAddress || isLoopback(remoteAddress));
@@ -54,7 +58,7 @@ export function clientOf(
   const has = (secret?: string): boolean =>
     given !== null && secret !== undefined && areEqualSecrets(given, secret);
   const hasToken = has(token) || has(adminToken);
-  const hasAccess = (token ?? adminToken) === undefined ? isLocal : hasToken;
+  const hasAccess = (token ?? adminToken) === undefined ? isLocal && isOwner : hasToken;
   return {
     request,
     hasToken,
@@ -71,7 +75,7 @@ export function refusalOf(page: Protection, client: Client): string | undefined 
   if (page.endsCalls && !client.isAdmin)
     return 'only with the http.adminToken of the pod, or from its machine if it has none; commands read REHOME_TOKEN';
   if (page.isPrivate && !client.hasAccess)
-    return 'only with the http.token of the pod, or from its machine if it has none; commands read REHOME_TOKEN';
+    return 'only with the http.token of the pod, or as root or its user on its machine if it has none; commands read REHOME_TOKEN';
   return refusalOfBrowser(page, client);
 }
 

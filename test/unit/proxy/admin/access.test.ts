@@ -1,11 +1,12 @@
 import { hostname } from 'node:os';
 import { expect, test } from '@jest/globals';
-import { clientOf, refusalOf } from '../../../../src/proxy/admin/access.ts';
+import { clientOf as clientWith, refusalOf } from '../../../../src/proxy/admin/access.ts';
 
 const POD = '10.0.0.7';
 const NODE = { 'accept-language': '*', 'sec-fetch-mode': 'cors', 'user-agent': 'node' };
 const TOKENS = { token: 'secret', adminToken: 'admin' };
 
+const clientOf = (request, given, rules) => clientWith(request, given, rules, true);
 const from = (remoteAddress, headers = {}) => ({ headers, socket: { localAddress: POD, remoteAddress } });
 const mayUse = (page, headers, given = null) =>
   refusalOf(page, clientOf(from(POD, headers), given, given === null ? {} : TOKENS)) === undefined;
@@ -118,4 +119,8 @@ test.each(['site.example:9090', 'site.example', '10.0.0.7.site.example', 'localh
 test('a browser shows a private page under an address, localhost or the name of the machine', () => {
   const hosts = [POD, `${POD}:9090`, '[::1]', '[::1]:9090', 'LocalHost:9090', `${hostname()}:9090`];
   expect(hosts.filter((host) => !mayUse({ isPrivate: true }, { host, 'accept-language': 'de' }))).toEqual([]);
+});
+
+test('without a token, another user of the machine may neither read nor end calls', () => {
+  expect(clientWith(from('127.0.0.1'), null, {}, false)).toMatchObject({ hasAccess: false, isAdmin: false });
 });
