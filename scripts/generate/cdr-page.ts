@@ -58,6 +58,7 @@ const EXAMPLE: Cdr = {
       target: 'pbx',
       address: '10.0.0.9:5060',
       status: 200,
+      cause: 0,
       outcome: 'answered',
       start: '2026-03-02T09:14:07.120Z',
       durationMs: 4914,

@@ -16,9 +16,17 @@ const SCHEME = /^(?:sip:|(sips|tel|urn):)?(.*)$/s;
 /** A host and a port. Any other colon belongs to an IPv6 address. */
 const HOST_PORT = /^([^:[]*|\[.*\]):([\d*]+)$/;
 
+/** The star keys at the beginning of a feature code, such as `*97`, `**1`, `*31#*` or `*72*`. */
+const STAR_KEYS = /^((?:sips?:|tel:)?)(\*\*?)(?=\d{1,3}(?:$|[#@]|%23)|\d{1,2}\*)/i;
+
+/** A pattern in which the star keys of a feature code are escaped, so that they are no wildcards. */
+export function withStarKeys(text: string): string {
+  return text.replace(STAR_KEYS, (_, scheme: string, stars: string) => scheme + '%2a'.repeat(stars.length));
+}
+
 /** Splits a pattern into its parts. Any text has some, even if it can never match. */
 export function parseRequestUriPattern(text: string): RequestUriPattern {
-  const uri = text.trim().replace(/^<(.*)>$/, '$1');
+  const uri = withStarKeys(text.trim().replace(/^<(.*)>$/, '$1'));
   const [, scheme = '', rest = ''] = SCHEME.exec(uri.replace(/[A-Z]/g, (each) => each.toLowerCase())) ?? [];
   const at = rest.indexOf('@');
   const address = rest.slice(at + 1);

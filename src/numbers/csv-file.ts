@@ -18,6 +18,9 @@ const MAX_ROW_BYTES = 64 * 1024;
 /** The most lines of a file, including blank ones, of which a spreadsheet may save a million. */
 const MAX_LINES = 2_000_000;
 const DELIMITERS = [',', ';', '\t', '|'];
+const TOTAL =
+  /^(?:(?:grand |sub ?-?)?totals?|totale|sum|count|average|(?:gesamt|zwischen)?summe|gesamt|(?:gesamt)?ergebnis)\s?:?$/i;
+const AMOUNT_OR_EMPTY = /^(?:\D{0,4}\d[\d.,' ]*\D{0,9})?$/;
 const LINE_BREAK = /\r\n?|\n/g;
 
 const CSV: Options = {
@@ -148,10 +151,13 @@ async function findHeader<Columns>(
   head: Buffer,
   format: CsvFormat<Columns>,
 ): Promise<CsvHeader<Columns> | string> {
+  let header: CsvHeader<Columns> | undefined;
   for (const delimiter of await delimitersFor(head, format)) {
     await setImmediate();
-    const header = headerWith(delimiter, head, format);
-    if (header === undefined) continue;
+    const found = headerWith(delimiter, head, format);
+    if (found && (!header || format.isBetter?.(found.columns, header.columns) === true)) header = found;
+  }
+  if (header) {
     const { columns, names } = header;
     const twice = format
       .unique(columns)
@@ -198,6 +204,21 @@ function headerWith<Columns>(
     },
   });
   return header;
+}
+
+/** The position of the first of the `wanted` names that a header has; -1 if it has none. */
+export function findColumn(names: readonly string[], wanted: readonly string[]): number {
+  return names.indexOf(wanted.find((name) => names.includes(name)) ?? '-');
+}
+
+/**
+ * Whether a row of plain cells adds up others, as a spreadsheet does below a table: it has a word such as "Total", and otherwise only
+ * amounts. That word is in its first cell, or in a column that is not `used`.
+ */
+export function isTotalRow(cells: readonly string[], used: readonly number[]): boolean {
+  const label = cells.findIndex((cell) => TOTAL.test(cell));
+  if (label < 0 || (used.includes(label) && cells.slice(0, label).join('') !== '')) return false;
+  return cells.every((cell, at) => at === label || AMOUNT_OR_EMPTY.test(cell));
 }
 
 /** A cell as the name of a column. */

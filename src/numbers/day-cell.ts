@@ -101,3 +101,24 @@ function startOf([year, month, day]: Day): number | undefined {
 export function endOfDay({ atMs, isWholeDay }: { atMs: number; isWholeDay: boolean }): number {
   return isWholeDay ? atMs + DAY_MS : atMs;
 }
+
+/** Whether a cell has a date that is past, however it is read. */
+export function isPast(cell: string, nowMs: number): boolean {
+  const days = ORDERS.map((order) => readDay(cell, order)).filter(
+    (day) => day !== undefined && 'atMs' in day,
+  );
+  return days.length > 0 && days.every(({ atMs }) => atMs + DAY_MS <= nowMs);
+}
+
+/** Whether it changes no call which comes first in these dates, the day or the month: the doubtful ones are past, and all keep their sequence. */
+export function areAlikeInAllOrders(cells: readonly string[], nowMs: number): boolean {
+  const sequences = (['day', 'month'] as const).map((order) => {
+    const times = cells
+      .map((cell) => readDay(cell, order))
+      .map((day) => (day && 'atMs' in day ? day.atMs : 0));
+    const sorted = times.toSorted((one, other) => one - other);
+    return times.map((time) => sorted.indexOf(time)).join();
+  });
+  const isDoubtful = (cell: string): boolean => 'isAmbiguous' in (readDay(cell) ?? {});
+  return sequences[0] === sequences[1] && cells.filter(isDoubtful).every((cell) => isPast(cell, nowMs));
+}

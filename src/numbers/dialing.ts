@@ -9,7 +9,7 @@ import { planOf, planOfCode, type NumberingPlan } from './numbering-plan.ts';
  */
 const DIALLED = /^(\+?\d{5,})(\D.*)?$/s;
 /** Short numbers that begin with these digits are services, such as 112. */
-const SERVICE = '11';
+export const SERVICE = '11';
 const LOCAL = /^(?!0|11)\d{6,10}$/;
 /** With its area code, a local number has at least this many digits. */
 const MIN_WITH_AREA = 9;
@@ -19,13 +19,7 @@ const MIN_WITH_AREA = 9;
  */
 const MIN_WITH_CODE = 10;
 /** The most digits of a number, with all its prefixes. */
-const MAX_DIGITS = 24;
-/** The fewest digits of a number that is guessed to be public: in a small country, and in any other. */
-const MIN_GUESSED_IN_SMALL = 4;
-const MIN_GUESSED = 6;
-/** The most digits of a local number. A longer one without the trunk prefix is hardly local. */
-const MAX_LOCAL = 8;
-
+export const MAX_DIGITS = 24;
 /**
  * Converts a number without separators to E.164; undefined unless it is a public number. Whether the number is assigned
  * is not checked, since such data goes out of date.
@@ -38,21 +32,6 @@ export function e164Of(number: string, dialing: Dialing): string | undefined {
   if (global !== undefined) return `+${global}${rest}`;
   const national = localIn(digits, plan, dialing) ?? shortIn(digits, plan) ?? overlongIn(digits, plan);
   return national === undefined ? undefined : `+${plan.code}${national}${rest}`;
-}
-
-/**
- * The numbers in E.164 that a lenient carrier may dial for these digits, besides {@link e164Of}. Such a carrier ignores
- * extra digits, does not insist on the trunk prefix, and drops one after a country code. The digits may as well be an
- * extension, or a foreign number without its `+`, so use the result only to block calls.
- */
-export function possibleE164sOf(dialled: string, dialing: Dialing): string[] {
-  const digits = dialled.slice(0, MAX_DIGITS);
-  const certain = e164Of(digits, dialing);
-  // Some countries replace a prefix only before a number of the right length.
-  const isOpen =
-    certain === undefined || (digits.startsWith('0') && planOf(dialing.country)?.insteadOfTrunk !== '');
-  const possible = [...(isOpen ? guessesFor(digits, dialing) : []), ...withoutInnerTrunk(certain ?? '')];
-  return [...new Set(possible)].filter((each) => each !== certain);
 }
 
 /**
@@ -107,7 +86,11 @@ function globalIn(digits: string, plan: NumberingPlan, { international }: Dialin
   return hasCode ? digits : undefined;
 }
 
-function afterTrunk(digits: string, { insteadOfTrunk, numbers, trunks }: NumberingPlan): string | undefined {
+/** The national number after a trunk prefix; undefined if the digits have none. */
+export function afterTrunk(
+  digits: string,
+  { insteadOfTrunk, numbers, trunks }: NumberingPlan,
+): string | undefined {
   const isReplaced = trunks.exec(digits)?.slice(1).at(-1) !== undefined;
   const national = digits.replace(trunks, isReplaced ? insteadOfTrunk : '');
   // A prefix such as 1 or 8 may also be the first digit of a number.
@@ -146,42 +129,12 @@ function overlongIn(digits: string, plan: NumberingPlan): string | undefined {
   return isOverlong ? national : undefined;
 }
 
-function guessesFor(digits: string, dialing: Dialing): string[] {
-  const plan = planOf(dialing.country);
-  if (!plan || digits.startsWith(SERVICE)) return [];
-  return readByBeginnings(digits, (each) => e164Of(each, dialing) ?? guessFor(each, plan));
-}
-
-function guessFor(digits: string, plan: NumberingPlan): string | undefined {
-  const { code, isSmall, numbers, trunk } = plan;
-  if (digits.length < (isSmall ? MIN_GUESSED_IN_SMALL : MIN_GUESSED)) return undefined;
-  const afterCode = digits.startsWith(code) ? digits.slice(code.length) : '';
-  if (trunk === '' && numbers.test(afterCode)) return `+${digits}`;
-  const isLocal =
-    trunk !== '' &&
-    !isSmall &&
-    digits.length <= MAX_LOCAL &&
-    (needsTrunk(digits, plan) ?? digits.length < MAX_LOCAL);
-  return numbers.test(digits) && !isLocal ? `+${code}${digits}` : undefined;
-}
-
-function withoutInnerTrunk(e164: string): string[] {
-  const plan = planOfCode(countryCodeOf(e164.slice(1)));
-  const rest = e164.slice(1 + (plan?.code.length ?? 0));
-  if (!plan?.trunks.exec(rest)?.[0]) return [];
-  return readByBeginnings(rest, (each) => afterTrunk(each, plan)).map((each) => `+${plan.code}${each}`);
-}
-
-/** Applies `read` to each prefix of the digits, and appends the remaining digits to each result. */
-function readByBeginnings(digits: string, read: (beginning: string) => string | undefined): string[] {
-  return beginningsOf(digits).flatMap((each) => read(each)?.concat(digits.slice(each.length)) ?? []);
-}
-
 /** Whether a national number is dialled with the trunk prefix; undefined if the country has no format for the number. */
-function needsTrunk(national: string, { formats }: NumberingPlan): boolean | undefined {
+export function needsTrunk(national: string, { formats }: NumberingPlan): boolean | undefined {
   return formats.find(({ groups }) => groups.test(national))?.needsTrunk;
 }
 
-function beginningsOf(digits: string): string[] {
+/** Each beginning of a number, the shortest first. */
+export function beginningsOf(digits: string): string[] {
   return Array.from({ length: Math.min(digits.length, MAX_DIGITS) }, (_, at) => digits.slice(0, at + 1));
 }

@@ -24,7 +24,7 @@ type CountryFacts = [
   insteadOfTrunk?: Maybe<string>,
   isPrefixOptional?: number,
   starts?: unknown,
-  types?: unknown,
+  types?: Maybe<Maybe<[numbers: string]>[]>,
   usualExit?: Maybe<string>,
 ];
 
@@ -56,6 +56,8 @@ export interface NumberingPlan {
   readonly insteadOfTrunk: string;
   /** What may follow the country code. */
   readonly numbers: RegExp;
+  /** Those of them that belong to neither a place nor a mobile network, such as numbers with a premium rate. */
+  readonly services: RegExp;
   readonly formats: readonly Format[];
   /**
    * Whether it is a small country, where a public number may be as short as a local number or an extension is
@@ -91,11 +93,24 @@ export function isNonGeographic(code: string): boolean {
 }
 
 function loadedMetadata(): Metadata {
-  return (metadata ??= createRequire(import.meta.url)('libphonenumber-js/min/metadata') as Metadata);
+  return (metadata ??= createRequire(import.meta.url)('libphonenumber-js/max/metadata') as Metadata);
 }
 
 function compiled(own: CountryFacts, main: CountryFacts): NumberingPlan {
-  const { 0: code, 1: exits, 2: numbers, 5: trunk, 7: trunks, 8: insteadOfTrunk, 12: usualExit } = own;
+  const {
+    0: code,
+    1: exits,
+    2: numbers,
+    5: trunk,
+    7: trunks,
+    8: insteadOfTrunk,
+    11: types,
+    12: usualExit,
+  } = own;
+  // The first two types are fixed lines and mobiles.
+  const services = or(types, [])
+    .slice(2)
+    .flatMap((type) => (type === 0 ? [] : type[0]));
   const { 2: mainNumbers, 4: formats, 6: withPrefix, 9: isPrefixOptional } = main;
   return {
     code,
@@ -105,6 +120,7 @@ function compiled(own: CountryFacts, main: CountryFacts): NumberingPlan {
     trunk: or(trunk, ''),
     insteadOfTrunk: or(insteadOfTrunk, ''),
     numbers: new RegExp(`^(?:${numbers}|${mainNumbers})$`),
+    services: new RegExp(`^(?:${services.join('|')})$`),
     isSmall: Math.max(...own[3]) <= MAX_SMALL_DIGITS,
     formats: or(formats, []).map(([groups, layout, starts, ownPrefix, isOptional]) => {
       const rule = or(ownPrefix, or(withPrefix, '$1'));

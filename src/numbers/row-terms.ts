@@ -67,6 +67,11 @@ export function stateAt(bytes: Buffer, at: number): RowTerms['state'] {
   return STATES[bytes.readUInt16LE(at + 18) % STATES.length] ?? 'open';
 }
 
+/** The status with which a row rejects; 0 if it does not. */
+export function rejectAt(bytes: Buffer, at: number): number {
+  return Math.floor(bytes.readUInt16LE(at + 18) / STATES.length);
+}
+
 /** Decodes the terms of a row. `isNew` and `callers` are passed in, since a table stores them elsewhere. */
 export function termsAt(bytes: Buffer, at: number, isNew: boolean, callers: string): RowTerms {
   return {
@@ -75,7 +80,7 @@ export function termsAt(bytes: Buffer, at: number, isNew: boolean, callers: stri
     until: bytes.readUInt32LE(at + 12),
     weight: bytes.readUInt16LE(at + 16),
     state: stateAt(bytes, at),
-    reject: Math.floor(bytes.readUInt16LE(at + 18) / STATES.length),
+    reject: rejectAt(bytes, at),
     isNew,
     callers,
   };

@@ -3,15 +3,17 @@ import type { RowTerms } from './row-terms.ts';
 /** What a cell says about its row. A `new` prefix belongs to a shorter prefix until its first day. */
 export type CellState = RowTerms['state'] | 'new' | 'unknown';
 
-const YES = /^(?:yes|y|true|t|on|1(?:[.,]0+)?|x|ja|wahr)$/i;
-const NO = /^(?:no|n|false|f|off|0(?:[.,]0+)?|nein|falsch)$/i;
+/** Yes and no, also as spreadsheets write TRUE and FALSE in their languages. */
+const YES =
+  /^(?:yes|y|true|t|on|1(?:[.,]0+)?|x|ja|oui|s[ií]|wahr|vrai|verdadei?ro|vero|waar|sant|sand|prawda|истина)$/i;
+const NO = /^(?:no|n|false|f|off|0(?:[.,]0+)?|nein|non|nee|falsch|faux|falso|onwaar|falskt?|fałsz|ложь)$/i;
 
 /** Words that are dropped from a state, as in "Code blocked" and "Rate increase". */
 const SUBJECT = /\b(?:code|prefix|destination|route|rate|price)\b/g;
 const WORDS: readonly (readonly [CellState, RegExp])[] = [
   [
     'blocked',
-    /^(?:block(?:ed)?|barred|closed|disabled|inactive|suspended|gesperrt|(?:un|not)(?:available|supported))$/,
+    /^(?:block(?:ed)?|barred|locked|closed|disabled|inactive|suspended|gesperrt|(?:un|not)(?:available|supported))$/,
   ],
   ['removed', /^(?:deleted?|removed?|expired|cancell?ed|terminated|disconnected)$/],
   ['new', /^(?:new|neu|add(?:ed)?)$/],
@@ -28,6 +30,9 @@ const WORDS: readonly (readonly [CellState, RegExp])[] = [
 const EXPLAINED = /^(.+?)(?: (?:since|due to|because|by|seit|wegen) | ?[(:,]| [-–] )/;
 const MAY_BLOCK =
   /\b(?:block(?:ed)?|barred|closed|disabled|inactive|suspended|gesperrt|deleted|removed|discontinued|(?:un|not )(?:available|supported|offered)|do not)\b/i;
+
+/** States that neither open nor close a row. */
+const IN_BETWEEN = /hold|pending|paused|reserved|porting|ported|spare|unassigned|quarantin/i;
 
 /** Reads a plain cell as yes or no; undefined if it says neither. */
 export function readFlag(cell: string): boolean | undefined {
@@ -64,12 +69,21 @@ export function readSwitch(cell: string, blocking: boolean): CellState {
   return flag === blocking ? 'blocked' : 'open';
 }
 
-/**
- * Reads a cell in a column of states that is called `name`. Some columns with such a name have a US state or the amount
- * of a change instead, which count as open.
- */
+/** Reads a cell in a column of states that is called `name`. Some columns with such a name have the amount or day of a change, which count as open. */
 export function readStatus(cell: string, name: string): CellState {
-  if (name === 'state' && /^(?!NO)[A-Z]{2}$/.test(cell)) return 'open';
   if (/change|date/.test(name) && (/^\P{L}*$/u.test(cell) || readFlag(cell) !== undefined)) return 'open';
   return readState(cell);
 }
+
+/** Whether a cell shows that a column `state` has the states of rows, and not those of a country. */
+export function namesState(cell: string): boolean {
+  if (cell === '' || /^(?!NO)[A-Z]{2}$/.test(cell)) return false;
+  return readSwitch(cell, false) !== 'unknown' || mayBlock(cell) || IN_BETWEEN.test(cell);
+}
+
+/** The columns whose cells say whether a row is in use, each with its reader. */
+export const STATE_READERS = {
+  state: readStatus,
+  blocked: (cell: string): CellState => readSwitch(cell, true),
+  enabled: (cell: string): CellState => readSwitch(cell, false),
+} as const;

@@ -5,15 +5,15 @@ import { sourceOf, type NumbersConfig } from '../schema/routing/number-settings.
 import type { Problem } from '../schema/base/problem.ts';
 import { checkFamilies } from '../schema/config/proxy-config-checks.ts';
 import { openTrunkCauses } from '../schema/routing/access-checks.ts';
-import { isTrunk } from '../schema/routing/default-callers.ts';
 import { plainMediaCauses } from '../schema/routing/encrypted-media.ts';
 import type { DraftRoute } from '../schema/routing/routing-draft.ts';
 import { plainTextCauses } from '../schema/routing/secured-target.ts';
 import { checkTransports } from '../schema/routing/transport-checks.ts';
-import { checkLaterBlocks } from './later-blocks.ts';
+import { checkDeadBlocks } from './dead-blocks.ts';
+import { checkDeclaredReading } from './declared-reading.ts';
 import type { NumberTable } from './number-table.ts';
 import { quoted, TableProblems } from './table-problems.ts';
-import type { TableRouting } from './table-routing.ts';
+import type { TableOf, TableRouting } from './table-routing.ts';
 import { refuseOddities } from './table-warnings.ts';
 
 /** With more targets than this, no "did you mean" is offered, since the search would hold up calls. */
@@ -32,20 +32,28 @@ export function checkTable(
   source: string,
   { problems: earlier, table }: { readonly table: NumberTable; readonly problems?: TableProblems },
   routing: TableRouting,
+  otherTables: TableOf = () => undefined,
 ): TableProblems {
+  const own = routing.routes.flatMap((route) => {
+    const { numbers } = route;
+    return numbers && sourceOf(numbers) === source ? { ...route, numbers } : [];
+  });
+  const byRows = own.filter(({ to }) => to === undefined);
   const problems = new TableProblems(earlier);
   const targets = byName(routing.targets);
   const names = targets.size > MAX_SUGGESTED ? [] : [...targets.keys()].filter((name) => name !== undefined);
-  const conflicts = conflictsOf(source, table, routing);
-  for (const { firstRow, name, rows } of table.targets) {
+  const conflicts = conflictsOf(byRows, table, routing);
+  for (const { firstRow, name, rows } of own.length > 0 && byRows.length === 0 ? [] : table.targets) {
     const why = targets.has(name) ? conflicts.get(name) : unknown(name, problems.isFull ? [] : names);
     if (why === undefined) continue;
     problems.add(table.rowAt(firstRow), rows === 1 ? why : `${why} (the first of ${rows} rows)`);
   }
   refuseOddities(source, table, routing, problems);
-  for (const [position, { numbers }] of routing.routes.entries())
-    if (numbers && sourceOf(numbers) === source)
-      checkLaterBlocks(routing.routes, { numbers, position, table }, problems);
+  const tableOf: TableOf = (each) => (each === source ? table : otherTables(each));
+  // A file that could not be read has no rows to judge.
+  for (const route of table.size > 0 ? own : []) checkDeclaredReading(route, table, routing, problems);
+  for (const listener of new Set(own.map(({ from }) => from)))
+    checkDeadBlocks({ listener, source }, routing, tableOf, problems);
   return problems;
 }
 
@@ -76,11 +84,10 @@ function unknown(name: string, names: readonly string[]): string {
  * target.
  */
 function conflictsOf(
-  source: string,
+  own: readonly DraftRoute[],
   table: NumberTable,
   routing: TableRouting,
 ): Map<string | undefined, string> {
-  const own = routing.routes.filter(({ numbers }) => numbers && sourceOf(numbers) === source);
   if (own.some(({ via }) => via === undefined))
     return new Map(
       table.targets.map(({ name }) => [name, `the route has no via, which it needs to call target ${name}`]),
@@ -99,9 +106,10 @@ function conflictsOf(
   }
   const causesOf = plainTextCauses(document);
   const guards = [openTrunkCauses(routing), plainMediaCauses(routing)];
+  const named = new Set<string | undefined>(table.targets.map(({ name }) => name));
   for (const [name, target] of byName(routing.targets)) {
-    const ways =
-      isTrunk(target) || (target.endpoints ?? target.account) ? own.map((route) => onlyTo(route, name)) : [];
+    if (!named.has(name)) continue;
+    const ways = own.map((route) => onlyTo(route, name));
     const [unguarded] = ways.flatMap((route) => guards.flatMap((guard) => guard(route) ?? []));
     if (unguarded !== undefined) conflicts.set(name, unguarded);
     const [cause] = causesOf(target);
@@ -112,6 +120,6 @@ function conflictsOf(
 }
 
 /** A route with the conditions and relays of this one, which leads to one target. */
-function onlyTo({ from, match, media, via }: DraftRoute, to: string | undefined): DraftRoute {
-  return { from, match, media, to, via };
+function onlyTo({ from, match, media, numbers, via }: DraftRoute, to: string | undefined): DraftRoute {
+  return { from, match, media, to, via, ...(numbers?.order && { numbers: { order: numbers.order } }) };
 }

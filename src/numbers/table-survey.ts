@@ -6,14 +6,15 @@ import { currentOf, lacksRate, termsOf, type TermRow } from './row-choice.ts';
 import { Oddities } from './table-oddities.ts';
 
 const ROWS_PER_STEP = 64;
+const EXAMPLES = 3;
 
 /** The rows of one file. Each prefix of a list, and each block of a range, counts as a row. */
 export interface FileSurvey {
   readonly name: string;
   readonly rows: number;
   inForce: number;
-  /** Its first row in force. */
-  example?: TermRow;
+  /** Its first rows in force. */
+  readonly examples: TermRow[];
 }
 
 /**
@@ -32,7 +33,7 @@ export interface TableSurvey {
 /** Looks at each row of a table, in steps between which the event loop goes on. */
 export async function surveyOf(table: NumberTable, nowMs: number): Promise<TableSurvey> {
   const surveyor = new Surveyor(table, nowMs / MINUTE_MS);
-  const files = table.files.map(({ name, rows }): FileSurvey => ({ name, rows, inForce: 0 }));
+  const files = table.files.map(({ name, rows }): FileSurvey => ({ name, rows, inForce: 0, examples: [] }));
   const pace = new Pace();
   let position = 0;
   for (const file of files)
@@ -41,7 +42,7 @@ export async function surveyOf(table: NumberTable, nowMs: number): Promise<Table
       const row = table.rowAt(position);
       if (!surveyor.isInForce(row)) continue;
       file.inForce++;
-      file.example ??= row;
+      if (file.examples.length < EXAMPLES) file.examples.push(row);
     }
   const { oddities, served, nextMinute } = surveyor;
   return {

@@ -4,6 +4,8 @@
 import { countryCodeOf } from '../common/phone-number.ts';
 import { isUndecoded, NOT_UTF8 } from '../common/undecoded.ts';
 import { plainName } from './csv-file.ts';
+import { isPast } from './day-cell.ts';
+import { readFlag, readState } from './state-cell.ts';
 import type { Header } from './table-header.ts';
 import { quoted } from './table-problems.ts';
 
@@ -13,10 +15,11 @@ const DATED =
 /** Further names that stand for dates or states, but only beside prefixes or rates. */
 const DATED_IN_DECK =
   /^(?:start|begin|end|stop|from|to|eff|exp|action|change.*|(?:rate|code|prefix|route)state)$/;
-const HISTORY = /update|modif|creat|edited|issued|published|ported|purchase/;
+const HISTORY = /update|modif|creat|edited|issued|published|ported|purchase|added|order(?:ed|date)|changedby/;
+/** Matches the names of columns whose dates may end a row, so that past ones matter, too. */
+const ENDING = /expir|valid|g[uü]?e?ltig|until|end|stop|^to|^exp|terminat|cancel|disconnect|deactiv|portout/;
 const DATE =
   /^(?:\d{4}([./-])\d\d?\1\d\d?|\d\d?([./ -])(?:\d\d?|[a-z]{3,9})\2(?:\d\d){1,2}|[a-z]{3,9} \d\d?, \d{4})(?:[ T].*)?$/i;
-const CLOSED = /^(?:inactive|disabled|barred|blocked|closed|deleted|expired|removed|suspended|gesperrt)$/i;
 const COUNTRY_CODES =
   /^(?:cc|country|(?:country|international|intl)(?:dial(?:l?ing)?|calling)?(?:code|prefix)e?s?|(?:calling|isd)code|(?:landes|l[äa]?e?nder)(?:vorwahl|kennzahl|code))$/;
 const AREA_CODES =
@@ -46,12 +49,15 @@ export class TellingColumns {
     this.#tests = new Map(unread.map((at) => [at, testOf(plainName(names[at] ?? ''), at, header, hasRates)]));
   }
 
-  /** The problems of the columns that this row of plain cells is the first to show. `number` is its number or prefix, with any country code of the config. */
-  problemsIn(cells: readonly string[], number: string): string[] {
+  /** The problems of the columns that this row of plain cells is the first to show. `number` is its number or prefix, with any country code of the config. That a row which `rejects` is blocked changes nothing. */
+  problemsIn(cells: readonly string[], number: string, rejects: boolean): string[] {
     const problems: string[] = [];
     for (const [at, test] of this.#tests) {
       const cell = (cells[at] ?? '').slice(0, MAX_CELL_LENGTH);
-      const why = cell === '' ? undefined : test(cell, number);
+      const why =
+        cell === '' || (rejects && /^(?:block(?:ed)?|barred|gesperrt)$/i.test(cell))
+          ? undefined
+          : test(cell, number);
       if (why === undefined) continue;
       this.#tests.delete(at);
       const name = this.#names[at] ?? '';
@@ -72,11 +78,27 @@ function testOf(name: string, at: number, header: Header, hasRates: boolean): Te
       CODE.test(cell) ? 'has prefixes, too: name the right column in columns.prefix' : undefined;
   if (isHistory(name)) return () => undefined;
   const dated = `has dates or states, but is not read: name it in columns as firstDay, lastDay or state, ${IGNORE}`;
-  if (DATED.test(name) || (isDeck && DATED_IN_DECK.test(name))) return () => dated;
-  if (!hasRates && header.meant.includes(at))
+  const isDated = DATED.test(name) || (isDeck && DATED_IN_DECK.test(name));
+  // Dates in a deck decide between the rates of one prefix, however long ago they are.
+  if (isDated && hasRates) return () => dated;
+  if (!hasRates && !isDated && header.meant.includes(at))
     return () =>
       `is not read, since a row has one number and one target: give further targets rows with a priority, ${IGNORE}`;
-  return (cell) => (CLOSED.test(cell) || (isDeck && DATE.test(cell)) ? dated : undefined);
+  return (cell) => {
+    if (DATE.test(cell))
+      return hasRates || ((isDated || isDeck) && mayEndOrWait(cell, name)) ? dated : undefined;
+    return isClosed(cell) || (isDated && (/\d/.test(cell) || readFlag(cell) === false)) ? dated : undefined;
+  };
+}
+
+/** Whether a cell says that its row is out of use. */
+export function isClosed(cell: string): boolean {
+  return /^\p{L}+$/u.test(cell) && ['blocked', 'removed'].includes(readState(cell));
+}
+
+/** Whether a date in a column of this name may keep a row out of use, now or later. */
+export function mayEndOrWait(cell: string, name: string): boolean {
+  return ENDING.test(name.replace(/valid(?:from|since)/, '')) || !isPast(cell, Date.now());
 }
 
 /** The test of a column with codes, which only describes its rows if their numbers have these codes already. */

@@ -7,7 +7,7 @@ import type { Oddity } from './number-table.ts';
 import { namesOtherUnit, readRate } from './rate-cell.ts';
 import { readCallers } from './row-callers.ts';
 import { FORBIDDEN, LAST_MINUTE, MAX_WEIGHT, minuteOf, PLAIN_TERMS, type RowTerms } from './row-terms.ts';
-import { readComment, readFlag, readState, readStatus, readSwitch, type CellState } from './state-cell.ts';
+import { readComment, readFlag, readState, STATE_READERS, type CellState } from './state-cell.ts';
 import { quoted } from './table-problems.ts';
 import type { Term, TermPositions } from './term-positions.ts';
 
@@ -21,11 +21,11 @@ const CLOSED_STATES = ['blocked', 'removed'] as const;
 type ReadState = (cell: string, name: string) => CellState;
 
 /** The terms whose cells may name a state. */
-const STATE_READERS: readonly (readonly [Term, ReadState])[] = [
-  ['state', readStatus],
+const READERS: readonly (readonly [Term, ReadState])[] = [
+  ['state', STATE_READERS.state],
   ['comment', readComment],
-  ['blocked', (cell) => readSwitch(cell, true)],
-  ['enabled', (cell) => readSwitch(cell, false)],
+  ['blocked', STATE_READERS.blocked],
+  ['enabled', STATE_READERS.enabled],
   ['exact', (cell) => (readFlag(cell) === undefined ? 'unknown' : 'open')],
   ['rate', (cell) => (/\d/.test(cell) || readState(cell) === 'unknown' ? 'open' : readState(cell))],
 ];
@@ -34,10 +34,12 @@ const STATE_READERS: readonly (readonly [Term, ReadState])[] = [
 export type NoteCell = (kind: Oddity['kind'], cell: string) => void;
 
 /** The header of a file, and how its table is read. */
-interface TermFile {
+export interface TermFile {
   readonly names: readonly string[];
   readonly order: RowOrder;
   readonly habits: FileHabits;
+  /** What the lines above the header say about the rates. */
+  readonly unit: string;
   /** Whether the config names the column of the rates. They then count whatever unit its header has. */
   readonly isRateNamed: boolean;
 }
@@ -63,10 +65,14 @@ export class TermColumns {
     const decides = file.order === 'Rate' && positions.reject.length === 0;
     this.positions = positions.rate.length > 1 && !decides ? { ...positions, rate: [] } : positions;
     this.#file = file;
-    this.#stateColumns = STATE_READERS.flatMap(([term, read]) =>
+    // Only carriers write states into notes.
+    const readers = READERS.filter(([term]) => term !== 'comment' || this.positions.rate.length > 0);
+    this.#stateColumns = readers.flatMap(([term, read]) =>
       this.positions[term].map((at) => ({ term, at, read })),
     );
-    this.otherUnit = this.positions.rate.map((at) => file.names[at] ?? '').find(namesOtherUnit);
+    this.otherUnit = this.positions.rate
+      .flatMap((at) => [file.names[at] ?? '', file.unit])
+      .find(namesOtherUnit);
   }
 
   /** Why the rows cannot be read, in words that follow the name of the file. */
@@ -85,6 +91,10 @@ export class TermColumns {
   /** Whether a row is for one number, although its column has prefixes. */
   isExact(cells: readonly string[]): boolean {
     return readFlag(cellIn(cells, this.positions.exact)) === true;
+  }
+
+  rejects(cells: readonly string[]): boolean {
+    return rejectionIn(cellIn(cells, this.positions.reject)) !== undefined;
   }
 
   /** The header of the rates; '' if there are none. */
@@ -178,8 +188,9 @@ export class TermColumns {
     const states: Partial<Record<CellState, string>> = {};
     for (const { at, read, term } of this.#stateColumns) {
       const cell = cells[at] ?? '';
-      if (cell !== '' && (withComments || term !== 'comment'))
-        states[read(cell, this.#file.names[at] ?? '')] = cell;
+      const name = this.#file.names[at] ?? '';
+      if (cell === '' || (term === 'comment' && !withComments)) continue;
+      if (name !== 'state' || this.#file.habits.isState(cell)) states[read(cell, name)] = cell;
     }
     return states;
   }

@@ -3,6 +3,7 @@ import { fieldIn } from '../common/plain-object.ts';
 import type { ConfigMap } from '../kube/objects.ts';
 import { readTable, type ReadTable } from '../numbers/read-table.ts';
 import { atRoutes, checkTable, tablesIn } from '../numbers/table-check.ts';
+import type { TableOf } from '../numbers/table-routing.ts';
 import type { TableVersion } from '../numbers/table-version.ts';
 import type { Observed } from '../reconcile/views/observed.ts';
 import { systemClock } from '../runtime/clock.ts';
@@ -135,9 +136,13 @@ export class ClusterTables {
     const asked = [...tablesIn(spec)].filter(
       ([source, { claimName }]) => claimName === undefined && isAsked(source),
     );
+    const tableOf: TableOf = (source) => {
+      const { good, newest } = this.#entries.get(source) ?? {};
+      return (good ?? newest)?.table;
+    };
     return asked.map(([source]) => {
       const entry = this.#entries.get(source) ?? {};
-      const problem = entry.newest && checkTable(source, entry.newest, spec).text;
+      const problem = entry.newest && checkTable(source, entry.newest, spec, tableOf).text;
       if (entry.newest && problem === undefined)
         Object.assign(entry, { good: entry.newest, acceptedBy: 'thisOperator' });
       return {

@@ -3,12 +3,19 @@ import { readFile } from '../../scripts/repository.ts';
 
 const items = readFile('docs/start/going-live.md').match(/^- \[ \] .*/gm);
 
-test.each(['maxCalls', 'fraud list', 'drill', 'media relays', 'PostgreSQL', 'Homer', 'alerts', 'rmem_max'])(
-  'the checklist for going live has an item on %s, with a link',
-  (subject) => {
-    expect(items.find((item) => item.includes(subject))).toMatch(/\]\(\S+\.md/);
-  },
-);
+test.each([
+  'emergency',
+  'maxCalls',
+  'fraud list',
+  'drill',
+  'media relays',
+  'PostgreSQL',
+  'Homer',
+  'alerts',
+  'rmem_max',
+])('the checklist for going live has an item on %s, with a link', (subject) => {
+  expect(items.find((item) => item.includes(subject))).toMatch(/\]\(\S+\.md/);
+});
 
 test.each(['linux', 'kubernetes'])('the installation on %s leads to that checklist', (platform) => {
   expect(readFile(`docs/start/install-${platform}.md`)).toContain('](going-live.md)');

@@ -43,6 +43,7 @@ test.each(CONFIG_FILES)('%s loads without a warning', (file) => {
 
 test.each([
   {},
+  { country: 'no' },
   { machines: '10.0.0.11,10.0.0.12', witness: '10.0.0.13', floating: '10.0.0.10' },
   { 'trunk-sources': '192.0.2.0/24', relays: '10.0.0.31:2223' },
   { 'trunk-user': '4930123', 'trunk-password-file': `${ROOT}examples/recipes/carrier/password` },

@@ -62,7 +62,7 @@ function memberOf({ host, isWitness, pod }: Machine): string {
 }
 
 function listenersOf(setup: Setup, hasNames: boolean): Lines {
-  const { balancer, floating, machines, servers, trunk, trunkSources } = setup;
+  const { balancer, country, floating, machines, servers, trunk, trunkSources } = setup;
   const [first] = machines;
   const outside = first?.outside === undefined ? OWN_ADDRESS : '$(OUTSIDE_IP)';
   const inside = first?.inside === undefined ? OWN_ADDRESS : '$(INSIDE_IP)';
@@ -73,6 +73,7 @@ function listenersOf(setup: Setup, hasNames: boolean): Lines {
     `    bind: '${bindOf(name === 'inside' ? inside : outside)}'`,
     `    port: ${LISTENERS[name].port}`,
     `    transports: [${LISTENERS[name].transports}]`,
+    country !== undefined && `    dialing: { country: '${country}' }`,
     contactOf(name, setup),
   ];
   const callers = trunkSources.length > 0 ? trunkSources : trunk.map(({ address }) => address);

@@ -11,6 +11,10 @@ export const INIT_OPTIONS: Readonly<Record<string, OptionSpec>> = {
   witness: { value: 'HOST', help: 'a further machine that only votes' },
   trunk: { value: 'HOST[:PORT],...', isRequired: true, repeats: true, help: 'the carrier' },
   servers: { value: 'HOST[:PORT],...', isRequired: true, repeats: true, help: 'the PBXs or media servers' },
+  country: {
+    value: 'CODE',
+    help: 'the country in which numbers are dialled, such as DE or US; rate decks and fraud lists need it',
+  },
   'trunk-sources': {
     value: 'NETWORK,...',
     repeats: true,

@@ -1,4 +1,5 @@
 import { isIP, isIPv4 } from 'node:net';
+import { COUNTRIES } from '../../common/countries.ts';
 import { formatHostPort, splitHostPort } from '../../common/host-port.ts';
 import { SIP_PORT } from '../../common/transport.ts';
 import { FileError, readTextFileSync, valueIn } from '../../runtime/text-file.ts';
@@ -57,6 +58,8 @@ export interface Balancer {
 export interface Setup {
   readonly cluster: string;
   readonly machines: readonly Machine[];
+  /** The ISO 3166 code for `dialing`. */
+  readonly country: string | undefined;
   readonly trunk: readonly TargetAddress[];
   /** The entries of `--trunk-sources`; empty if the trunk calls from its own addresses. */
   readonly trunkSources: readonly string[];
@@ -89,6 +92,7 @@ export function setupIn(line: CommandLine): Setup {
   return {
     cluster,
     machines,
+    country: line.has('country') ? countryIn(line.text('country')) : undefined,
     trunk,
     trunkSources: listIn(line, 'trunk-sources'),
     login: loginIn(line),
@@ -103,6 +107,11 @@ export function setupIn(line: CommandLine): Setup {
 /** The machines that carry calls. */
 export function proxiesOf(machines: readonly Machine[]): Machine[] {
   return machines.filter(({ isWitness }) => !isWitness);
+}
+
+function countryIn(text: string): string {
+  if (COUNTRIES.has(text.toUpperCase())) return text.toUpperCase();
+  throw new UsageError('--country must be the ISO 3166 code of a country, such as DE, GB or US');
 }
 
 function listIn(line: CommandLine, option: string): string[] {

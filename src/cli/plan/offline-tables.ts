@@ -1,6 +1,6 @@
 import { dirname } from 'node:path';
 import type { NumberTable } from '../../numbers/number-table.ts';
-import { readTable, type TableFile } from '../../numbers/read-table.ts';
+import { readTable, type ReadTable, type TableFile } from '../../numbers/read-table.ts';
 import { atRoutes, checkTable, tablesIn } from '../../numbers/table-check.ts';
 import type { TableRouting } from '../../numbers/table-routing.ts';
 import { filesOf } from '../../numbers/table-files.ts';
@@ -10,7 +10,7 @@ import { withTables } from '../../proxy/routing/numbers/numbered-routing.ts';
 import { orderOf, type NumbersConfig } from '../../schema/routing/number-settings.ts';
 import type { Problem } from '../../schema/base/problem.ts';
 import type { RouteConfig } from '../../schema/config/proxy-config.ts';
-import { readingText } from './table-reading.ts';
+import { meaningsIn, readingText } from './table-reading.ts';
 
 /** A config or a spec. */
 type Routing = TableRouting & { readonly routes: readonly RouteConfig[] };
@@ -40,14 +40,18 @@ export async function readTables(
   const problems: Problem[] = [];
   const warnings: string[] = [];
   let readings = '';
+  const contents = new Map<string, ReadTable>();
   for (const [source, numbers] of tablesIn(routing)) {
     const files = await read(numbers);
-    if (files.length === 0) continue;
-    const content = await readTable(files, orderOf(numbers));
-    const { isEmpty, lines } = checkTable(source, content, routing);
+    if (files.length > 0) contents.set(source, await readTable(files, orderOf(numbers)));
+  }
+  for (const [source, content] of contents) {
+    const { isEmpty, lines } = checkTable(source, content, routing, (other) => contents.get(other)?.table);
     if (isEmpty) tables.set(source, content.table);
     const survey = isEmpty ? await surveyOf(content.table, Date.now()) : undefined;
-    readings += survey?.files.map((file, at) => readingText(file, content.columns[at] ?? [])).join('') ?? '';
+    const meaningOf = meaningsIn(source, content.table, routing);
+    readings +=
+      survey?.files.map((file, at) => readingText(file, content.columns[at] ?? [], meaningOf)).join('') ?? '';
     warnings.push(
       ...(survey?.idleDecks ?? []),
       ...tableWarnings(source, content.table, routing, survey).lines,

@@ -1,3 +1,9 @@
+import { globalPrefixOf } from '../../common/number-prefix.ts';
+import { MIN_PUBLIC_DIGITS } from '../../common/phone-number.ts';
+import type { NumberTable } from '../../numbers/number-table.ts';
+import type { TableRouting } from '../../numbers/table-routing.ts';
+import { senderDialings } from '../../schema/routing/dialing-settings.ts';
+import { isInternational, sourceOf } from '../../schema/routing/number-settings.ts';
 import { printable } from '../../common/printable.ts';
 import { MINUTE_MS } from '../../common/time-units.ts';
 import type { Meaning, ReadColumn } from '../../numbers/file-columns.ts';
@@ -31,8 +37,9 @@ const MEANINGS: Readonly<Record<Meaning, string>> = {
 
 /** How a file of a number table was read, as `--check` and `plan` show it. */
 export function readingText(
-  { example, inForce, name, rows }: FileSurvey,
+  { examples, inForce, name, rows }: FileSurvey,
   columns: readonly ReadColumn[],
+  meaningOf: (pattern: string) => string,
 ): string {
   const lines = [
     `${name}: ${inForce} of ${plural(rows, 'row')} in force`,
@@ -40,17 +47,43 @@ export function readingText(
       (column, at) =>
         `  column ${at + 1}${column.name === '' ? '' : ` ${quoted(column.name)}`}: ${MEANINGS[column.meaning]}`,
     ),
-    ...(example ? [`  for example, line ${example.line}: ${rowText(example)}`] : []),
+    ...examples.map((row) => `  line ${row.line}: ${row.pattern}${meaningOf(row.pattern)} ${rowText(row)}`),
   ];
   return lines.map((line) => `${printable(line)}\n`).join('');
 }
 
+/** Returns a function that says for which numbers a row of this table stands, unless its pattern is in E.164 already. */
+export function meaningsIn(
+  source: string,
+  table: NumberTable,
+  routing: TableRouting,
+): (pattern: string) => string {
+  const { from = '', numbers = {} } =
+    routing.routes.find((each) => each.numbers && sourceOf(each.numbers) === source) ?? {};
+  const [dialing] = senderDialings(routing, from);
+  const international = isInternational(numbers, table);
+  return (pattern) => {
+    if (pattern.startsWith('+') || pattern === '*') return '';
+    const [, digits = '', end = ''] = /^(\d*)(.*)$/.exec(pattern) ?? [];
+    const isWhole = end !== '*';
+    if (pattern.length < MIN_PUBLIC_DIGITS && isWhole) return ' (as it is dialled)';
+    // Without `international`, a bare prefix is only national in a row that rejects.
+    const asked =
+      international === false && !table.onlyRejects && !digits.startsWith('0') ? [] : [international];
+    const globals = (isWhole && table.onlyRejects ? [true, false] : asked).flatMap(
+      (each) => globalPrefixOf(digits, dialing, each)?.concat(end) ?? [],
+    );
+    return ` (${[...new Set(globals)].join(' and ') || 'as it is dialled'})`;
+  };
+}
+
 function rowText(row: TermRow): string {
-  const { pattern, priority, rate, reject, target } = row;
+  const { priority, rate, reject, target } = row;
   const { callers, from, state, until, weight } = termsOf(row);
-  const outcome = state === 'blocked' ? `is blocked at ${target}` : `goes to ${target}`;
+  const outcome =
+    state === 'blocked' ? `is blocked at ${target}` : `goes to ${target || 'the target of its route'}`;
   const parts = [
-    `${pattern} ${reject === undefined ? outcome : `is rejected with ${reject}`}`,
+    reject === undefined ? outcome : `is rejected with ${reject}`,
     rate !== undefined && `rate ${rate}`,
     priority !== undefined && `priority ${priority}`,
     weight !== 1 && `weight ${weight}`,

@@ -26,6 +26,8 @@ export interface FailedAttempt {
   /** host:port */
   readonly address: string;
   readonly status: number;
+  /** The Q.850 cause of its response, if that had one. */
+  readonly cause?: number | undefined;
   readonly outcome: (typeof ATTEMPT_FAILURES)[number];
   /** Time from the caller's INVITE to the failure, in ms. */
   readonly afterMs: number;

@@ -1,4 +1,5 @@
 import { formatHostPort } from '../../common/host-port.ts';
+import { H, reasonCause, type SipMessage } from '../../sip/index.ts';
 import type { FailedAttempt } from './billing-record.ts';
 import type { DialogRecord, EditableRecord } from './record.ts';
 
@@ -11,7 +12,7 @@ const MAX_ATTEMPTS = 16;
  */
 export function noteFailedAttempt(
   record: EditableRecord,
-  failure: Pick<FailedAttempt, 'outcome' | 'status'>,
+  failure: Pick<FailedAttempt, 'cause' | 'outcome' | 'status'>,
   nowMs: number,
 ): void {
   if (!hasOpenAttempt(record)) return;
@@ -20,6 +21,11 @@ export function noteFailedAttempt(
   const attempt = { ...failure, target, address: formatHostPort(peer.address, peer.port), afterMs };
   record.attempts = [...(record.attempts ?? []).slice(0, MAX_ATTEMPTS - 2), attempt];
   record.isBetweenAttempts = true;
+}
+
+/** The Q.850 cause in the Reason of a response (RFC 6432); 0 if it has none. */
+export function isdnCauseOf(response: SipMessage): number {
+  return reasonCause(response.all(H.Reason).join(), 'Q.850');
 }
 
 /** Whether the last INVITE for the callee is still open, or has led to the call. */

@@ -394,6 +394,7 @@ const failedAttempt = struct<FailedAttempt>({
   status: [3, uint],
   outcome: [4, oneOf(...ATTEMPT_FAILURES)],
   afterMs: [5, uint],
+  cause: [6, optional(uint)],
 });
 
 const recordFields: Fields<Stored<DialogRecord>> = {

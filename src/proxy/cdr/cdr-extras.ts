@@ -1,5 +1,6 @@
 import { flat } from '../../common/flat.ts';
 import { hasOpenAttempt } from '../../dialog/record/billing.ts';
+import type { FailedAttempt } from '../../dialog/record/billing-record.ts';
 import { maskSecrets } from '../../dialog/privacy/mask-secrets.ts';
 import type { DialogRecord } from '../../dialog/record/record.ts';
 import type { KeptHeader } from '../../dialog/record/transfer-record.ts';
@@ -48,7 +49,8 @@ export function attemptsOf(
   timeAfter: (ms: number) => string,
 ): Attempt[] {
   const { answeredMs, attempts = [], createdMs, legs } = record;
-  const ended: readonly (Omit<Attempt, 'durationMs' | 'start'> & { afterMs: number })[] =
+  const ended: readonly (Omit<Attempt, 'cause' | 'durationMs' | 'start'> &
+    Pick<FailedAttempt, 'afterMs' | 'cause'>)[] =
     answeredMs > 0 || hasOpenAttempt(record)
       ? [
           ...attempts,
@@ -61,10 +63,10 @@ export function attemptsOf(
           },
         ]
       : attempts;
-  return ended.map(({ address, afterMs, outcome, status, target }, index) => {
+  return ended.map(({ address, afterMs, cause = 0, outcome, status, target }, index) => {
     const beganMs = ended[index - 1]?.afterMs ?? 0;
     const start = index === 0 ? last.start : timeAfter(beganMs);
-    return { target, address, status, outcome, start, durationMs: Math.max(0, afterMs - beganMs) };
+    return { target, address, status, cause, outcome, start, durationMs: Math.max(0, afterMs - beganMs) };
   });
 }
 

@@ -49,6 +49,7 @@ export function storedCdr(line: string): Cdr | undefined {
     if (!hasType(value[name], type)) return undefined;
   }
   const cdr = value as Cdr;
+  for (const attempt of value['attempts'] as { cause?: number }[]) attempt.cause ??= 0;
   if (value['diagnosis'] === '') cdr.diagnosis = diagnosisByPackets(cdr);
   return Number.isNaN(Date.parse(cdr.start) + Date.parse(cdr.end)) ? undefined : cdr;
 }

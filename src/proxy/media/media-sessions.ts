@@ -61,7 +61,7 @@ interface Offer {
   original: string;
 }
 
-export interface MediaSessionsParts extends SessionCommandsParts {}
+export type MediaSessionsParts = SessionCommandsParts;
 
 /**
  * Puts media relays between the endpoints of calls. A session description is changed on its way into the pod, so the record

@@ -51,9 +51,17 @@ export function blockOfAddress(
   { recipient, request, sender }: Passing,
 ): RouteAnswer | undefined {
   if (!routes.hasBlocks(sender.listener)) return undefined;
-  const invite = isClearAddress(address) ? inviteFor(request, uriOf(address)) : undefined;
+  const escaped = withEscapedHeaders(address);
+  const invite = isClearAddress(escaped) ? inviteFor(request, uriOf(escaped)) : undefined;
   if (!invite || (!invite.target && /^(?:sips?|tel):/i.test(invite.requestUri))) return UNCLEAR;
   return namesOnlyCall(invite) ? undefined : routes.blockOfPassed(invite, sender, recipient);
+}
+
+/** Many endpoints leave the `@` of a Call-ID in Replaces unescaped. A user has no `@`, so the first one ends it in any reading. */
+function withEscapedHeaders(address: string): string {
+  const uri = uriOf(address);
+  const escaped = uri.replace(/(?<=@[^?]*\?).*/s, (headers) => headers.replaceAll('@', '%40'));
+  return address.replace(uri, () => escaped);
 }
 
 /** A response without the Contacts that its sender may not dial. A redirect that has none left becomes a 403. */

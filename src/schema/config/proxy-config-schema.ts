@@ -143,7 +143,7 @@ export const httpSchema = object({
   bind: { schema: hostPort, doc: 'host:port to bind.', restart: BINDS_SOCKET, default: '127.0.0.1:9090' },
   token: {
     schema: secret,
-    doc: 'Token for /debug, /log and /orders. Clients add ?token=TOKEN to their requests, also on the machine of the pod. A pod without any token gives access only to the clients on its machine.',
+    doc: 'Token for /debug, /log and /orders. Clients add ?token=TOKEN to their requests, also on the machine of the pod. A pod without any token gives access only to root and its own user on its machine.',
     optional: true,
   },
   adminToken: {

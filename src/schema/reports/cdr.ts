@@ -38,6 +38,7 @@ const attempt = object({
   target: { schema: anyText, doc: 'Name of the target.' },
   address: { schema: anyText, doc: 'host:port to which the INVITE was sent.' },
   status: { schema: count, doc: 'Its final response; 408 after a timeout, and 503 if it was unreachable.' },
+  cause: { schema: count, doc: 'The Q.850 cause in the Reason of that response; 0 if it had none.' },
   outcome: {
     schema: choice('answered', 'rejected', 'cancelled', 'timeout', 'unreachable', 'failover'),
     doc: 'How the attempt ended. failover: its pod died or stopped.',

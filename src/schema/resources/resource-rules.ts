@@ -226,8 +226,8 @@ export const SIP_CLUSTER_RULES: readonly FieldRule[] = [
   },
   {
     path: ['routes'],
-    rule: `${OUTCOMES.map((each) => `(has(self.${each}) ? 1 : 0)`).join(' + ')} == 1`,
-    message: `a route needs exactly one of ${OUTCOMES.join(', ')}`,
+    rule: `(has(self.to) || has(self.numbers) ? 1 : 0) + ${ANSWERS.map((each) => `(has(self.${each}) ? 1 : 0)`).join(' + ')} == 1`,
+    message: `a route needs exactly one of ${OUTCOMES.join(', ')}, or to and numbers`,
   },
   {
     path: ['routes'],

@@ -4,7 +4,7 @@ import type { DocumentPosition } from '../base/document-position.ts';
 import { calledTargets, withoutRedirectServer } from './called-targets.ts';
 import { defaultCallers, isTrunk } from './default-callers.ts';
 import { isOpenToAnyone, openEntryIn } from './open-listeners.ts';
-import type { DraftListener, DraftRoute, DraftRouting } from './routing-draft.ts';
+import type { DraftListener, DraftRoute, DraftRouting, DraftTarget } from './routing-draft.ts';
 import { sendersIn } from './transport-checks.ts';
 
 /** Reports listeners and routes that let callers past a password, a certificate or a list of sources. */
@@ -62,10 +62,22 @@ export function openTrunkCauses(routing: DraftRouting): (route: DraftRoute) => s
     const { from, match = {} } = route;
     if (from === undefined || !all.has(from) || (match.source ?? match.account) !== undefined)
       return undefined;
-    const trunks = [...calledBy(withoutRedirectServer(route))].filter((name) => isTrunk(known.get(name)));
-    if (trunks[0] === undefined) return undefined;
-    if (open.has(from))
-      return `anyone may call at listener ${from}, and this route would send their calls to target ${trunks[0]} with your credentials: list the networks that may use the route, or [0.0.0.0/0, '::/0'] if everyone may`;
+    const called = [...calledBy(withoutRedirectServer(route))];
+    const charging = open.has(from) ? called.find((name) => mayCharge(known.get(name), route)) : undefined;
+    if (charging !== undefined)
+      return `anyone may call at listener ${from}, and this route would send their calls to target ${charging} at your cost: list the networks that may use the route, or [0.0.0.0/0, '::/0'] if everyone may`;
+    const trunks = called.filter((name) => isTrunk(known.get(name)));
+    if (trunks.length === 0) return undefined;
     return admitsTargets(from) ? whyAdmitted(from, trunks) : undefined;
   };
+}
+
+/** Whether a target is a carrier, even one that knows the pods by their addresses: it has a rate deck, or gets Request-URIs with its own host. */
+function mayCharge(target: DraftTarget | undefined, { numbers }: DraftRoute): boolean {
+  return (
+    isTrunk(target) ||
+    target?.requestHost === 'Own' ||
+    numbers?.decks !== undefined ||
+    numbers?.order === 'Rate'
+  );
 }

@@ -7,7 +7,9 @@ import type { DraftRoute, DraftRouting } from './routing-draft.ts';
  */
 export function ownTargets({ ask, hook, numbers, overflow = [], to }: DraftRoute): string[] {
   const ofServices = [...(hook?.targets ?? []), ask?.target, ...(ask?.targets ?? [])];
-  return [to, ...tableTargets(numbers), ...overflow, ...ofServices].filter((name) => name !== undefined);
+  return [...(to === undefined ? tableTargets(numbers) : [to]), ...overflow, ...ofServices].filter(
+    (name) => name !== undefined,
+  );
 }
 
 /** A route without the redirect server that it asks, which gets no calls. */
@@ -25,7 +27,9 @@ function tableTargets(numbers: DraftRoute['numbers']): (string | undefined)[] {
  * tables name.
  */
 export function tableListeners({ routes = [] }: DraftRouting): ReadonlySet<string> {
-  return new Set(routes.flatMap((route) => (route?.numbers && route.via) ?? []));
+  return new Set(
+    routes.flatMap((route) => (route?.numbers && route.to === undefined ? route.via : undefined) ?? []),
+  );
 }
 
 /** Returns a function that names the targets that may get the requests of a route: its own, and those to which they may redirect. */
@@ -72,7 +76,8 @@ export function facingListeners(routing: DraftRouting): ReadonlyMap<string | und
   for (const route of routes) {
     if (route?.from === undefined || route.via === undefined) continue;
     // A table that has not been read yet may name any target.
-    const isOpen = route.numbers !== undefined && !route.numbers.table && !route.numbers.decks;
+    const isOpen =
+      route.numbers !== undefined && route.to === undefined && !route.numbers.table && !route.numbers.decks;
     for (const name of isOpen ? facing.keys() : calledBy(route)) facing.get(name)?.delete(route.from);
   }
   return facing;

@@ -40,7 +40,7 @@ export function checkRouting(routing: DraftRouting, document: DocumentPosition):
   if (targetNames)
     for (const [target, at] of allTargets) checkRedirects(target, targetNames, at.key('redirects'));
   checkTrustedConditions(routing, document);
-  checkReachable(routes, document);
+  checkReachable(routing, document);
 }
 
 /** Reports settings for balancing that would have no effect. */

@@ -2,17 +2,18 @@ import { HOUR_MS } from '../../common/time-units.ts';
 import { duration } from '../base/duration-schema.ts';
 import { Invalid, list, MAX_ENTRIES, object, quoted, value, type Schema } from '../base/schema.ts';
 
-/** A status code, or a class of them such as `5xx`. */
+/** A status code, a class of them such as `5xx`, or a Q.850 cause such as `cause 34`. */
 export type StatusPattern = number | string;
 
-const PATTERN = '^[456]([0-9]{2}|[xX]{2})$';
-const EXPECTED = 'a status code from 400 to 699, or one of 4xx, 5xx and 6xx';
+const PATTERN = '^([456]([0-9]{2}|[xX]{2})|cause ([1-9][0-9]?|1[01][0-9]|12[0-7]))$';
+const EXPECTED =
+  'a status code from 400 to 699, one of 4xx, 5xx and 6xx, or a Q.850 cause such as "cause 34"';
 
 const statusPattern: Schema<StatusPattern> = value<StatusPattern>(
   {
     oneOf: [
       { type: 'integer', minimum: 400, maximum: 699 },
-      { type: 'string', pattern: PATTERN, maxLength: 3 },
+      { type: 'string', pattern: PATTERN, maxLength: 9 },
     ],
   },
   (given) => {
@@ -34,10 +35,13 @@ export const statusPatterns: Schema<readonly StatusPattern[]> = list(statusPatte
  */
 const FOR_SENDER: readonly number[] = [401, 407, 422, 423];
 
-/** Whether a `nextOn` has this status. */
-export function listsStatus(nextOn: readonly StatusPattern[], status: number): boolean {
+/** Whether a `nextOn` has the status of a response, or the Q.850 cause in its Reason, which is 0 for none. */
+export function listsResponse(nextOn: readonly StatusPattern[], status: number, cause: number): boolean {
   if (nextOn.includes(status)) return true;
-  return !FOR_SENDER.includes(status) && nextOn.includes(`${String(Math.floor(status / 100))}xx`);
+  if (status < 400 || FOR_SENDER.includes(status)) return false;
+  return (
+    nextOn.includes(`${String(Math.floor(status / 100))}xx`) || nextOn.includes(`cause ${String(cause)}`)
+  );
 }
 
 const limit = duration(100, HOUR_MS);

@@ -50,6 +50,8 @@ export interface NumberReading {
   readonly callerAt?: ((target: string) => string) | undefined;
   /** Asks only for the row that blocks the number at this target, which is returned as one that rejects. */
   readonly blockedAt?: string | undefined;
+  /** The number of an emergency call. Of the rows that reject or are blocked, only one that rejects this very number counts. */
+  readonly emergency?: string | undefined;
 }
 
 /** A number table as routes use it. */
@@ -57,6 +59,8 @@ export interface NumberLookup {
   readonly targets: readonly { readonly name: string }[];
   /** Whether some row refuses calls. */
   readonly rejects?: boolean;
+  /** Whether all rows do. */
+  readonly onlyRejects?: boolean;
   /** Whether some row keeps its numbers from its own target. */
   readonly blocksTargets?: boolean;
   /** Whether some row begins with the trunk prefix 0. */
@@ -134,7 +138,7 @@ const numbersSchema = object({
   },
   international: {
     schema: flag,
-    doc: 'Whether all rows begin with a country code, with or without `+`, as in a rate deck. If false, a row of fewer than seven digits matches only as it is written. Default: true with `decks` or `order: Rate`, and in a table whose rows all reject. Any other table with such a short prefix without `+` needs this setting.',
+    doc: 'Whether digits without `+` or `0` begin with a country code: in the rows, and in the calls of senders without `dialing`. If false, they are compared as they are written. A deck or a list of blocked prefixes needs either this setting or `dialing`, and its rows then begin with a country code by default. A table with a bare prefix that could be meant either way needs this setting.',
     optional: true,
   },
 });
@@ -142,7 +146,7 @@ const numbersSchema = object({
 /** Field `numbers` of a route. */
 export const numbers = {
   schema: numbersSchema as Schema<NumbersConfig>,
-  doc: 'A CSV table with the columns `number` and `target`, which chooses the target by the dialled number. A number is exact, a range, or a prefix that ends in `*`. With a column `priority`, it may have several rows, which are tried in turn. The longest match wins, and without a match the route does not apply. A table has at most 500,000 numbers of 32 characters, and names at most 4,096 targets. Changes apply while the pods run.',
+  doc: 'A CSV table with the columns `number` and `target`, which chooses the target by the dialled number. With `to`, all rows lead to that target, and need none of their own. A number is exact, a range, or a prefix that ends in `*`. With a column `priority`, it may have several rows, which are tried in turn. The longest match wins, and without a match the route does not apply. A table has at most 500,000 numbers of 32 characters, and names at most 4,096 targets. Changes apply while the pods run.',
   optional: true,
 } as const;
 
@@ -208,16 +212,14 @@ export function orderOf({ decks, order }: NumbersConfig): RowOrder | undefined {
   return order ?? (decks && 'Rate');
 }
 
-/** Whether all rows of a table begin with a country code; undefined if neither the settings nor the rows say so. */
-export function isInternational(
-  numbers: NumbersConfig,
-  { rejects, targets }: NumberLookup,
-): boolean | undefined {
-  const isFraudList = rejects === true && targets.length === 0;
-  return (
-    numbers.international ??
-    (numbers.decks !== undefined || numbers.order === 'Rate' || isFraudList || undefined)
-  );
+/** Whether a table has the rates of carriers. */
+export function isDeck({ decks, order }: NumbersConfig): boolean {
+  return decks !== undefined || order === 'Rate';
+}
+
+/** Whether the rows of a table that have no `+` or `0` begin with a country code; undefined if they may be either. */
+export function isInternational(numbers: NumbersConfig, table = numbers.table): boolean | undefined {
+  return numbers.international ?? (isDeck(numbers) || table?.onlyRejects === true || undefined);
 }
 
 /** The name of a table. Routes with the same one share the table. */

@@ -5,7 +5,7 @@ import type { DraftRouting } from './routing-draft.ts';
 
 type Setting = keyof RouteConfig;
 
-/** The settings that say what becomes of a request. A route has exactly one. */
+/** The settings that say what becomes of a request. A route has exactly one, except that `to` may be the target of all rows of `numbers`. */
 export const OUTCOMES: readonly Setting[] = ['to', 'numbers', 'reject', 'redirect'];
 /** The outcomes with which the pod answers the request itself. */
 export const ANSWERS: readonly Setting[] = ['reject', 'redirect'];
@@ -30,7 +30,11 @@ export function checkOutcomes(routes: DraftRouting['routes'], document: Document
 
 function checkOutcome(route: Draft<RouteConfig>, at: DocumentPosition): void {
   const has = (setting: Setting): boolean => route[setting] !== undefined || at.key(setting).hasProblem();
-  const [outcome, ...others] = OUTCOMES.filter(has);
+  const [outcome, ...others] = OUTCOMES.filter((each) => has(each) && !(each === 'numbers' && has('to')));
+  if (has('to') && route.numbers?.decks)
+    at.key('to').conflict(
+      'cannot be combined with numbers.decks, since each deck names its target: remove it',
+    );
   const need =
     has('hook') || has('ask')
       ? 'a route with hook or ask needs to or numbers, for the calls whose answer names no target'
@@ -46,7 +50,8 @@ function checkOutcome(route: Draft<RouteConfig>, at: DocumentPosition): void {
 
 /** A table may turn out to only reject, which is checked when it has been read. */
 function needsVia({ numbers }: Draft<RouteConfig>, has: (setting: Setting) => boolean): boolean {
-  const mayOnlyReject = has('numbers') && numbers?.decks === undefined && !FOR_TARGETS.some(has);
+  const mayOnlyReject =
+    has('numbers') && numbers?.decks === undefined && !has('to') && !FOR_TARGETS.some(has);
   return !ANSWERS.some(has) && !mayOnlyReject;
 }
 

@@ -56,7 +56,7 @@ const routeFields = {
   },
   to: {
     schema: targetName,
-    doc: 'Name of the target that the request is sent to. A route has exactly one of `to`, `numbers`, `reject` and `redirect`.',
+    doc: 'Name of the target that the request is sent to. A route has exactly one of `to`, `numbers`, `reject` and `redirect`, or both `to` and `numbers`.',
     optional: true,
   },
   numbers,
@@ -113,7 +113,7 @@ const routeFields = {
   ...callLimits,
   admitFirst: {
     schema: flag,
-    doc: 'An overloaded pod takes the requests that this route leads to a target before all other new requests, and refuses them last. Meant for emergency calls. Limits such as `maxCalls` still apply.',
+    doc: 'An overloaded pod takes the requests that this route leads to a target before all other new requests, and refuses them last. Emergency numbers get that without this setting. Limits such as `maxCalls` still apply to other numbers.',
     optional: true,
   },
   ask,

@@ -34,6 +34,7 @@ interface Target extends BalanceSettings {
   mediaRelays: { engine: string; flags: readonly string[]; whenUnavailable: string };
   redirects: { to: readonly string[]; copyHeaders: readonly string[] };
   register: { via: string };
+  requestHost: string;
   rewrite: RewriteConfig;
   service: object;
   tls: object;

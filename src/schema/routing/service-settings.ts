@@ -130,7 +130,7 @@ export type HookSettings = ValueOf<typeof podHook>;
 export type ClusterHookSettings = ValueOf<typeof clusterHookSchema>;
 type HookTerms = Pick<HookSettings, 'onFailure' | 'timeoutMs'>;
 
-/** The timeout and `onFailure` of a route's hook, with their defaults. Emergency calls must not depend on a service. */
+/** The timeout and `onFailure` of a route's hook, with their defaults. */
 export function hookTerms(route: {
   readonly admitFirst?: boolean;
   readonly hook?: HookTerms;

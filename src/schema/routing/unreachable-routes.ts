@@ -1,98 +1,82 @@
 // Finds the routes that no request can reach, because earlier routes take all their requests.
 
-import { beginningOf } from '../../common/request-uri-pattern.ts';
+import { isEmergencyNumber } from '../../common/emergency-number.ts';
+import type { Dialing } from '../../common/phone-number.ts';
 import type { DocumentPosition } from '../base/document-position.ts';
-import { coversSenders, coversUri } from './covering-conditions.ts';
-import { DEFAULT_METHODS, type RouteMatch } from './match-settings.ts';
+import { senderDialings } from './dialing-settings.ts';
+import { DEFAULT_METHODS } from './match-settings.ts';
+import { matchOf, requestUrisOf, Takers } from './route-takers.ts';
 import type { DraftRoute, DraftRouting } from './routing-draft.ts';
 
-/** A pattern is compared with at most this many earlier ones of the same beginning, so that a large config is checked quickly. */
-const MAX_ALIKE = 32;
-
-/** One pattern for the Request-URI of a route that takes all requests which it matches. */
-interface Taker {
-  readonly position: number;
-  readonly match: RouteMatch;
-  readonly pattern: string;
-  readonly rejects: boolean;
-}
-
 /** Reports each route that no request can reach, and each blocked number that an earlier route lets through. */
-export function checkReachable(routes: DraftRouting['routes'], document: DocumentPosition): void {
+export function checkReachable(routing: DraftRouting, document: DocumentPosition): void {
   // A condition that could not be read would seem to be missing.
   if (document.key('routes').hasProblem()) return;
   const takers = new Takers();
-  for (const [position, route] of (routes ?? []).entries()) {
+  const dialings = new Map(
+    routing.listeners?.map((each) => [each?.name, senderDialings(routing, each?.name ?? '')]),
+  );
+  /** The first route with decks at each listener, which is likely to take any public number. */
+  const decks = new Map<string | undefined, number>();
+  for (const [position, route] of (routing.routes ?? []).entries()) {
     if (route === undefined) continue;
-    const why = whyUnreachable(route, takers);
+    const why =
+      whyDead(route, takers, dialings.get(route.from) ?? [undefined], decks.get(route.from)) ??
+      whyUnreachable(route, takers, decks.get(route.from));
     if (why !== undefined) document.key('routes').index(position).conflict(why);
-    // A table leaves the numbers without a row to later routes.
     else if (route.numbers === undefined) takers.add(route, position);
+    else if (route.numbers.decks && !decks.has(route.from)) decks.set(route.from, position);
   }
 }
 
-function whyUnreachable(route: DraftRoute, takers: Takers): string | undefined {
+function whyDead(
+  route: DraftRoute,
+  takers: Takers,
+  dialings: readonly (Dialing | undefined)[],
+  deck: number | undefined,
+): string | undefined {
+  for (const pattern of route.reject && !requestUrisOf(route).includes('*') ? requestUrisOf(route) : []) {
+    const { position } = takers.firstPassing(route, pattern, dialings) ?? {};
+    if (position !== undefined)
+      return `does not block ${pattern}, because routes[${position}] takes these calls first: move the block above that route${aboveDeck(deck, position)}`;
+  }
+  return undefined;
+}
+
+/** A block may hide later routes, since that is how calls are stopped in a hurry. */
+function whyUnreachable(route: DraftRoute, takers: Takers, deck: number | undefined): string | undefined {
   const { methods = DEFAULT_METHODS } = matchOf(route);
-  const patterns = requestUrisOf(route);
-  if (route.reject && !patterns.includes('*') && methods.includes('INVITE'))
-    for (const pattern of patterns) {
-      const taker = takers.firstFor(route, pattern, 'INVITE');
-      if (taker?.rejects === false)
-        return `does not block ${pattern}, because routes[${taker.position}] takes these calls first: move the block above that route`;
-    }
   let first = Infinity;
-  for (const pattern of patterns)
+  for (const pattern of requestUrisOf(route))
     for (const method of methods) {
       const taker = takers.firstFor(route, pattern, method);
-      if (!taker) return undefined;
+      if (taker?.rejects !== false) return undefined;
       first = Math.min(first, taker.position);
     }
-  return `can never be reached, because routes[${first}] takes its requests first: move it above that route, or remove it`;
+  const mayBlock = route.via === undefined && !route.redirect;
+  return `can never be reached, because routes[${first}] takes its requests first: move it above that route${mayBlock ? aboveDeck(deck, first) : ''}, or remove it`;
 }
 
-/** The patterns of the routes so far, by their listener and their text before any wildcard. */
-class Takers {
-  readonly #byBeginning = new Map<string, Taker[]>();
-  readonly #lengths = new Set<number>();
+function aboveDeck(deck: number | undefined, taker: number): string {
+  return deck !== undefined && deck < taker ? `, and above the decks of routes[${deck}]` : '';
+}
 
-  add(route: DraftRoute, position: number): void {
-    const match = matchOf(route);
-    for (const pattern of requestUrisOf(route)) {
-      const beginning = beginningOf(pattern);
-      const key = `${route.from} ${beginning}`;
-      const alike = this.#byBeginning.get(key) ?? [];
-      const isPlain = !pattern.includes('@') && coversSenders(match, {});
-      if (alike.length < (isPlain ? 2 : 1) * MAX_ALIKE)
-        alike.push({ position, match, pattern, rejects: route.reject !== undefined });
-      this.#byBeginning.set(key, alike);
-      this.#lengths.add(beginning.length);
-    }
-  }
-
-  /** The first of the earlier routes that takes all requests of a route with this pattern and method. */
-  firstFor(route: DraftRoute, pattern: string, method: string): Taker | undefined {
-    const beginning = beginningOf(pattern);
-    return [...this.#lengths]
-      .filter((length) => length <= beginning.length)
-      .flatMap((length) => this.#byBeginning.get(`${route.from} ${beginning.slice(0, length)}`) ?? [])
-      .sort((one, other) => one.position - other.position)
-      .find(
-        (taker) =>
-          (taker.match.methods ?? DEFAULT_METHODS).some((each) => each === method) &&
-          coversSenders(taker.match, matchOf(route)) &&
-          coversUri(taker.pattern, pattern),
+/** A line for the first route that gets no calls, because a block rejects them all. A route for emergency numbers still gets its calls. */
+export function hiddenByBlock(routing: DraftRouting): string[] {
+  const blocks = new Takers();
+  for (const [position, route = {}] of (routing.routes ?? []).entries()) {
+    const patterns = requestUrisOf(route);
+    const [method = 'INVITE'] = matchOf(route).methods ?? [];
+    const takers = route.reject ? [] : patterns.map((each) => blocks.firstFor(route, each, method));
+    const isEmergency = (each: string): boolean =>
+      senderDialings(routing, route.from ?? '').some((dialing) =>
+        isEmergencyNumber(each.replace(/^urn:|\*$/g, ''), dialing),
       );
+    if (route.reject) blocks.add(route, position);
+    else if (!takers.includes(undefined) && !patterns.some(isEmergency))
+      return [
+        `routes[${position}] gets no calls, because routes[${takers[0]?.position}] rejects them first: for an exception, move it above that route`,
+      ];
   }
-}
-
-/** The conditions of a route, which has been read without problems. */
-export function matchOf({ match = {} }: DraftRoute): RouteMatch {
-  return match as RouteMatch;
-}
-
-/** The patterns of a route for the Request-URI; `*` if it has none. */
-export function requestUrisOf(route: DraftRoute): string[] {
-  const { requestUri = [], requestUris = [] } = matchOf(route);
-  const patterns = [requestUri, requestUris].flat();
-  return patterns.length > 0 ? patterns : ['*'];
+  return [];
 }

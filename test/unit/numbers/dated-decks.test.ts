@@ -133,9 +133,10 @@ test('equal rows share the calls by weight', async () => {
 
 test.each([
   [
-    'prefix,rate,valid from\n49,0.1,2027-01-01\n44,0.1,01/02/2027',
-    'a:3: "01/02/2027" can be read as two dates',
+    'prefix,rate,valid from\n49,0.1,2027-01-01\n44,0.1,04/02/2027',
+    'a:3: "04/02/2027" can be read as two dates',
   ],
+  ['prefix,rate,valid from\n49,0.1,01/06/2026\n49,0.2,02/05/2026', 'can be read as two dates'],
   ['prefix,rate,valid from\n49,0.1,46388', 'a:2: "46388" is no date'],
   ['prefix,rate\n49,0,019', 'a:2: the row has more cells'],
   ['prefix,rate\n49,cheap', 'a:2: "cheap" is no rate'],
@@ -176,3 +177,14 @@ test.each(['01/02/2027', '1-2-2027', '15/01/27', '2027-02-30', '31.13.2027', 'so
     expect(readDay(cell)).toHaveProperty('problem');
   },
 );
+
+test('an ambiguous date changes no call if both of its readings are past', async () => {
+  const { problems, table } = await read(
+    { a: 'prefix,rate,valid from\n49,0.1,01/06/2026\n49,0.2,2027-01-01\n44,0.3,01/06/2026' },
+    'Rate',
+  );
+  const rates = ['+4930123456', '+442079460000'].map(
+    (each) => table.find(each, { international: true })?.rate,
+  );
+  expect([problems.lines, rates]).toEqual([[], [0.2, 0.3]]);
+});

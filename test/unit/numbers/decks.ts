@@ -27,7 +27,12 @@ export async function decksOf(
   );
   const { table } = await openTable(read.table.bytes, read.digest);
   const targets = Object.keys(texts).map((name) => ({ name }));
-  const routing = { routes: [{ numbers: { ...numbers, international }, via: 'out' }], targets };
+  const listeners = [{ name: 'in', dialing: { country: 'DE' } }];
+  const routing = {
+    listeners,
+    routes: [{ from: 'in', numbers: { ...numbers, international }, via: 'out' }],
+    targets,
+  };
   const survey = await surveyOf(table, Date.now());
   return {
     find: (number, caller = '') => {

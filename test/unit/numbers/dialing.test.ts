@@ -1,6 +1,7 @@
 import { createRequire } from 'node:module';
 import { expect, test } from '@jest/globals';
-import { e164Of, inFormat, possibleE164sOf } from '../../../src/numbers/dialing.ts';
+import { possibleE164sOf } from '../../../src/numbers/carrier-variants.ts';
+import { e164Of, inFormat } from '../../../src/numbers/dialing.ts';
 import { DocumentPosition } from '../../../src/schema/base/document-position.ts';
 import { dialing } from '../../../src/schema/routing/dialing-settings.ts';
 

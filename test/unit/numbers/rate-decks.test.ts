@@ -108,7 +108,7 @@ test.each([
   expect(read.problems.lines).toEqual([]);
   expect(
     ['+4940123456', '004940123456', '4940123456', '+4930123456', '4930', '04930123456'].map(targetsOf),
-  ).toEqual(['b,a', 'b,a', 'b,a', 'c', '', '']);
+  ).toEqual(['b,a', 'b,a', '', 'c', '', '']);
 });
 
 test.each([

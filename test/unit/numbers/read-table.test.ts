@@ -116,7 +116,6 @@ describe('a table is refused with its line', () => {
     ['1,a\n2,b\n1,a', 'n.csv:4: 1 is a duplicate of line 2'],
     ['+4930123456,a\n49 30 123456,a', 'n.csv:3: 4930123456 is a duplicate of line 2, which has +4930123456'],
     ['+49*,a\n0049*,a', 'n.csv:3: 0049* is a duplicate of line 2, which has +49*'],
-    ['1,a\n2', 'n.csv:3: 2 has no target'],
     [',a', 'n.csv:2: the row has target "a", but no number'],
     ['\u{1b}[2J,a', 'n.csv:2: "\\x1b[2J" is neither a number nor a prefix that ends in *'],
     ['1,a\n2,"b', expect.stringMatching(/^n.csv:3: a quotation mark is not closed/)],

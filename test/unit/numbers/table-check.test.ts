@@ -29,8 +29,15 @@ test('a table may name only targets that `to` could name', async () => {
 
 /** The problems of a table in the first route, which has these settings. */
 async function problemsOf(content: string, { numbers = {}, ...route }, ...later: object[]): Promise<string> {
-  const routes = [{ numbers: { file: 'n.csv', ...numbers }, ...route }, ...later];
-  const routing = { routes, targets: [{ name: 'a', addresses: [UDP] }] };
+  const routes = [{ numbers: { file: 'n.csv', ...numbers }, ...route }, ...later].map((each) => ({
+    from: 'in',
+    ...each,
+  }));
+  const routing = {
+    listeners: [{ name: 'in', dialing: { country: 'DE' } }],
+    routes,
+    targets: [{ name: 'a', addresses: [UDP] }],
+  };
   return checkTable('n.csv', await tableOf(content), routing).text ?? '';
 }
 

@@ -28,7 +28,9 @@ describe('a table without an order', () => {
   test.each([
     ['status', 'on hold', '"on hold" is not understood as a state'],
     ['porting date', '2099-01-01', 'the column "porting date" has dates or states'],
-    ['line status', 'ok', 'the column "line status" has dates or states'],
+    ['sim status', 'suspended', 'the column "sim status" has dates or states'],
+    ['termination date', '2020-01-01', 'the column "termination date" has dates or states'],
+    ['state', 'on hold', '"on hold" is not understood as a state'],
     ['Zustand', 'gesperrt', 'the column "zustand" has dates or states'],
     ['overflow', 'b', 'the column "overflow" is not read'],
     ['country code', '49', 'the column "country code" has "49"'],
@@ -41,6 +43,11 @@ describe('a table without an order', () => {
 
   test.each([
     ['porting date', ''],
+    ['porting date', '2020-01-01'],
+    ['sim status', 'ok'],
+    ['State', 'California'],
+    ['Changed by', 'ops'],
+    ['Order date', '2025-03-01'],
     ['last updated', '2026-01-01'],
     ['contract', '2021-04-01'],
     ['preferred language', 'de'],
@@ -117,4 +124,48 @@ describe('the currencies of two decks', () => {
     const { find, problems } = await decksOf({ a, b });
     expect([problems, find('+919812345678')]).toEqual([[], 'a 0.02, b 0.9']);
   });
+});
+
+test.each([
+  ['prefix,reject,Date added,Reason\n+882,yes,2026-03-04,blocked', '+88213456789', { reject: 403 }],
+  [
+    'number,target,status,notes\n+4930123456,a,active,Closed (plays an announcement)',
+    '+4930123456',
+    { target: 'a' },
+  ],
+  ['number,target,State\n+4930123456,a,OK\n+4930123457,a,Texas', '+4930123457', { target: 'a' }],
+])('no further cell of %j changes a call', async (content, number, row) => {
+  const { problems, table } = await tableOf(content);
+  expect([problems.lines, table.find(number)]).toMatchObject([[], row]);
+});
+
+test('a column state in which one cell is a state has no places', async () => {
+  const { problems } = await tableOf('number,target,State\n+4930123456,a,frozen\n+4930123457,a,active');
+  expect(problems.text).toContain('"frozen" is not understood as a state');
+});
+
+test.each(['Total,3,4.509', 'Summe:,3,"4,509 €"', 'Grand Total,,4.509'])(
+  'the row %s below a deck is no rate',
+  async (total) => {
+    const decks = await decksOf({
+      a: `Destination,Prefix,Rate\nGermany,49,0.004\nTotal Access,66,0.1\n${total}`,
+    });
+    expect([decks.problems, decks.find('+33123456789'), decks.find('+6621234567')]).toEqual([
+      [],
+      '',
+      'a 0.1',
+    ]);
+  },
+);
+
+test.each([
+  ['All rates in pence per minute', 'a unrated'],
+  ['Rates per second', 'a unrated'],
+  ['Prices (US cents)', 'a unrated'],
+  ['All rates in GBP per minute, billed per second', 'a 0.4'],
+  ['Rates are in GBP and charged per second', 'a 0.4'],
+])('under the title "%s", a call gets %s', async (title, rate) => {
+  expect((await decksOf({ a: `${title}\nDestination,Prefix,Rate\nUK,44,0.4` })).find('+442079460000')).toBe(
+    rate,
+  );
 });

@@ -758,7 +758,7 @@ spec:
                               maxLength: 49
                               type: string
                       to:
-                        description: Name of the target that the request is sent to. A route has exactly one of `to`, `numbers`, `reject` and `redirect`.
+                        description: Name of the target that the request is sent to. A route has exactly one of `to`, `numbers`, `reject` and `redirect`, or both `to` and `numbers`.
                         x-kubernetes-validations:
                           - rule: self.matches(r"^[A-Za-z0-9](?:[A-Za-z0-9._-]{0,61}[A-Za-z0-9])?$")
                             message: must be the name of a target
@@ -766,7 +766,7 @@ spec:
                         nullable: true
                         type: string
                       numbers:
-                        description: A CSV table with the columns `number` and `target`, which chooses the target by the dialled number. A number is exact, a range, or a prefix that ends in `*`. With a column `priority`, it may have several rows, which are tried in turn. The longest match wins, and without a match the route does not apply. A table has at most 500,000 numbers of 32 characters, and names at most 4,096 targets. Changes apply while the pods run.
+                        description: A CSV table with the columns `number` and `target`, which chooses the target by the dialled number. With `to`, all rows lead to that target, and need none of their own. A number is exact, a range, or a prefix that ends in `*`. With a column `priority`, it may have several rows, which are tried in turn. The longest match wins, and without a match the route does not apply. A table has at most 500,000 numbers of 32 characters, and names at most 4,096 targets. Changes apply while the pods run.
                         nullable: true
                         type: object
                         properties:
@@ -1077,7 +1077,7 @@ spec:
                               - rule: self.upperAscii() in ['REQUESTURI', 'FROM', 'TO', 'ASSERTEDIDENTITY', 'PREFERREDIDENTITY', 'REMOTEPARTYID', 'DIVERSION']
                                 message: must be one of RequestUri, From, To, AssertedIdentity, PreferredIdentity, RemotePartyId, Diversion
                           international:
-                            description: "Whether all rows begin with a country code, with or without `+`, as in a rate deck. If false, a row of fewer than seven digits matches only as it is written. Default: true with `decks` or `order: Rate`, and in a table whose rows all reject. Any other table with such a short prefix without `+` needs this setting."
+                            description: "Whether digits without `+` or `0` begin with a country code: in the rows, and in the calls of senders without `dialing`. If false, they are compared as they are written. A deck or a list of blocked prefixes needs either this setting or `dialing`, and its rows then begin with a country code by default. A table with a bare prefix that could be meant either way needs this setting."
                             nullable: true
                             type: boolean
                         x-kubernetes-validations:
@@ -1132,8 +1132,8 @@ spec:
                         nullable: true
                         type: array
                         items:
-                          pattern: ^[456]([0-9]{2}|[xX]{2})$
-                          maxLength: 3
+                          pattern: ^([456]([0-9]{2}|[xX]{2})|cause ([1-9][0-9]?|1[01][0-9]|12[0-7]))$
+                          maxLength: 9
                           minimum: 400
                           maximum: 699
                           x-kubernetes-int-or-string: true
@@ -1813,7 +1813,7 @@ spec:
                         nullable: true
                         type: integer
                       admitFirst:
-                        description: An overloaded pod takes the requests that this route leads to a target before all other new requests, and refuses them last. Meant for emergency calls. Limits such as `maxCalls` still apply.
+                        description: An overloaded pod takes the requests that this route leads to a target before all other new requests, and refuses them last. Emergency numbers get that without this setting. Limits such as `maxCalls` still apply to other numbers.
                         nullable: true
                         type: boolean
                       ask:
@@ -1923,8 +1923,8 @@ spec:
                     x-kubernetes-validations:
                       - rule: "!has(self.overflow) || size(self.overflow) == 0 || !has(self.match) || !has(self.match.methods) || !sets.contains(self.match.methods.map(word, word.upperAscii()), ['INVITE', 'REGISTER'])"
                         message: a route with overflow takes either INVITE or REGISTER, so that no carrier gets the registrations of phones
-                      - rule: "(has(self.to) ? 1 : 0) + (has(self.numbers) ? 1 : 0) + (has(self.reject) ? 1 : 0) + (has(self.redirect) ? 1 : 0) == 1"
-                        message: a route needs exactly one of to, numbers, reject, redirect
+                      - rule: "(has(self.to) || has(self.numbers) ? 1 : 0) + (has(self.reject) ? 1 : 0) + (has(self.redirect) ? 1 : 0) == 1"
+                        message: a route needs exactly one of to, numbers, reject, redirect, or to and numbers
                       - rule: has(self.via) || has(self.numbers) || has(self.reject) || has(self.redirect)
                         message: via is required, unless the route rejects or redirects, or has a table that only rejects
                 targets:
@@ -2218,8 +2218,8 @@ spec:
                         nullable: true
                         type: array
                         items:
-                          pattern: ^[456]([0-9]{2}|[xX]{2})$
-                          maxLength: 3
+                          pattern: ^([456]([0-9]{2}|[xX]{2})|cause ([1-9][0-9]?|1[01][0-9]|12[0-7]))$
+                          maxLength: 9
                           minimum: 400
                           maximum: 699
                           x-kubernetes-int-or-string: true

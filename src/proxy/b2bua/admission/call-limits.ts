@@ -17,6 +17,8 @@ type LimitReason = MeterReason | 'account_call_limit';
 
 /** The room that a request needs. */
 export interface Demand {
+  /** An emergency call needs no room at its account or its sender. */
+  readonly isEmergency?: boolean;
   /** The meters of the request's route and target. */
   readonly meters: readonly CallMeter[];
   /** The routes, targets and accounts at which it takes the place of another call. */
@@ -75,7 +77,8 @@ export class CallLimits {
 
   /** Whether the account of a sender may begin another call, on any pod. */
   accountHasRoom(method: string, flow: Flow, demand: Demand): boolean {
-    const account = method === 'INVITE' ? this.#parts.accounts.of(flow) : undefined;
+    const account =
+      method === 'INVITE' && demand.isEmergency !== true ? this.#parts.accounts.of(flow) : undefined;
     return (
       account?.maxCalls === undefined || this.#countOf(limitKeyOf(account.name), demand) < account.maxCalls
     );
@@ -86,7 +89,7 @@ export class CallLimits {
    * it.
    */
   senderHasRoom({ maxCalls = Infinity, name, sources }: TargetConfig, demand: Demand): boolean {
-    return sources === undefined || this.#countOf(name, demand) < maxCalls;
+    return sources === undefined || demand.isEmergency === true || this.#countOf(name, demand) < maxCalls;
   }
 
   /** Whether {@link enterFurther} would succeed now. */

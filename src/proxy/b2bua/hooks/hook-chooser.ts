@@ -133,8 +133,9 @@ export function withFallback(
   const note = `${kind} failed (${reply.why})`;
   const { config } = route.origin;
   const { onFailure } = kind === 'hook' ? hookTerms(config) : { ...config.ask };
-  if (onFailure === 'Reject' || reply.limit === 'unreadable')
+  const { limit } = reply;
+  if (!route.isEmergency && (onFailure === 'Reject' || limit === 'unreadable'))
     return refusal(route, note, { status: 503, rule: 'service_failure' });
   const rewrite: Rewrite | undefined = kind === 'ask' ? verstatRules(route) : undefined;
-  return amended(routes, route, { note, rewrite, maxDurationMs: reply.limit });
+  return amended(routes, route, { note, rewrite, maxDurationMs: limit === 'unreadable' ? undefined : limit });
 }

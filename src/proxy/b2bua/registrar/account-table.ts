@@ -2,7 +2,14 @@
 // names, numbers that two accounts share, disabled accounts, and cells that a spreadsheet has changed.
 
 import { crc32 } from 'node:zlib';
-import { openCsv, nameOf, undecodedIn, type CsvFile, type CsvSink } from '../../../numbers/csv-file.ts';
+import {
+  isTotalRow,
+  openCsv,
+  nameOf,
+  undecodedIn,
+  type CsvFile,
+  type CsvSink,
+} from '../../../numbers/csv-file.ts';
 import { plainCell } from '../../../numbers/number-cell.ts';
 import type { TableFile } from '../../../numbers/read-table.ts';
 import { quoted, TableProblems, type Place } from '../../../numbers/table-problems.ts';
@@ -10,8 +17,8 @@ import { numberKey } from '../../base/accounts/account-numbers.ts';
 import { AccountTable, type Account } from '../../base/accounts/accounts.ts';
 import {
   FORMAT,
-  headerProblem,
   ignoredIn,
+  mayHavePassword,
   usesOf,
   type Column,
   type Columns,
@@ -19,7 +26,7 @@ import {
 } from './account-columns.ts';
 import { numbersIn } from './account-number-cell.ts';
 import { accountIn, hasSecret } from './account-row.ts';
-import { isStateColumn, stateIn } from './account-state.ts';
+import { AccountStates } from './account-state.ts';
 
 /** The limit on the number of accounts. That many take about 60 MiB. */
 const MAX_ACCOUNTS = 250_000;
@@ -87,8 +94,12 @@ class AccountRows {
   /** The names that have a row whose domain is the realm. If several rows have one name, that row counts. */
   readonly #inRealm = new Set<string>();
   readonly #duplicates = new Map<string, Place>();
-  /** The columns of the current file that can disable an account, by their positions. */
-  #states: readonly [number, string][] = [];
+  /** The columns of the current file. */
+  #columns: readonly UsedColumn[] = [];
+  #states = new AccountStates([]);
+  /** The positions of its unread columns, as long as they have not refused it. */
+  #unread = new Set<number>();
+  #firstUnclear: Place | undefined;
   /** The positions of the columns that are read in the current file. */
   #used: readonly number[] = [];
   #numbers = 0;
@@ -98,17 +109,19 @@ class AccountRows {
   }
 
   read(file: string, csv: CsvFile<Columns>, problem: CsvSink['problem']): Promise<void> {
-    const columns = usesOf(csv.names, csv.columns);
+    const { states, uses: columns } = usesOf(csv.names, csv.columns);
     const counts = { accounts: 0, disabled: 0, withNumbers: 0 };
     const survey = { name: file, columns, isEmpty: true, hasNationalNumbers: false, ...counts };
     this.#files.push(survey);
     this.#used = columns.flatMap(({ use }, at) => (use === 'unread' ? [] : at));
-    const refusal = undecodedIn(csv.names, this.#used) ?? headerProblem(csv.names);
+    const refusal = undecodedIn(csv.names, this.#used);
     if (refusal !== undefined) problem(csv.line, refusal);
     const ignored = ignoredIn(columns).slice(0, MAX_NAMED_COLUMNS).map(quoted);
     if (ignored.length > 0)
       this.#warnings.add({ file, line: csv.line }, `these columns are ignored: ${ignored.join(', ')}`);
-    this.#states = [...csv.names.entries()].filter(([, name]) => isStateColumn(name));
+    this.#columns = columns;
+    this.#states = states;
+    this.#unread = new Set(columns.flatMap(({ use }, at) => (use === 'unread' ? at : [])));
     return csv.read({
       problem,
       hasEnough: () => this.problems.hasEnough,
@@ -130,9 +143,12 @@ class AccountRows {
     );
     const isComment = columns('password') !== 0 && textAt(cells, 0).startsWith('#');
     if (isHeader) return;
-    if (isComment) {
-      this.#warnings.add(place, 'the row begins with #, and is skipped');
-      survey.isEmpty &&= cells.slice(1).join('') === '';
+    if (isComment || isTotalRow(cells.map(plainCell), this.#used)) {
+      this.#warnings.add(
+        place,
+        `the row ${isComment ? 'begins with #' : 'looks like a total'}, and is skipped`,
+      );
+      survey.isEmpty &&= !isComment || cells.slice(1).join('') === '';
       return;
     }
     const hasMore = cells.slice(names.length).some((cell) => cell.trim() !== '');
@@ -141,12 +157,27 @@ class AccountRows {
       : (undecodedIn(cells, this.#used) ?? accountIn(cellAt));
     if (typeof account === 'string') this.problems.add(place, account);
     if (typeof account !== 'object') return;
+    this.#checkUnread(cells, cellAt('password'), place);
     const whole = this.#withState(this.#withNumbers(account, cellAt('number'), place, survey), cells, place);
     survey.accounts++;
     this.#table.checksum += crc32(JSON.stringify(whole));
     if (whole.isDisabled) survey.disabled++;
     if (whole.isDisabled || hasSecret(whole)) survey.isEmpty = false;
     this.#enter(whole, plainCell(cellAt('domain')).toLowerCase() === this.#realm, place);
+  }
+
+  /** Refuses each unread column whose cell in this row could change who may call. */
+  #checkUnread(cells: readonly string[], password: string, place: Place): void {
+    for (const at of this.#unread) {
+      const [name, cell] = [this.#columns[at]?.name ?? '', textAt(cells, at)];
+      const isRival = cell !== '' && cell !== password && mayHavePassword(name);
+      if (!isRival && !this.#states.restricts(plainCell(cell), at)) continue;
+      this.#unread.delete(at);
+      const why = isRival
+        ? 'has a second password: remove the column that is not for SIP'
+        : 'seems to restrict accounts, and cannot be obeyed: use enabled, maxCalls or a firewall instead, and remove it';
+      this.problems.add(place, `the column ${name === '' ? at + 1 : quoted(name)} ${why}`);
+    }
   }
 
   #withNumbers(account: Account, cell: string, place: Place, survey: AccountFileSurvey): Account {
@@ -170,8 +201,10 @@ class AccountRows {
 
   /** Disables an account if a state column says so or is unclear, or if its password is public: an account in doubt must make no call. */
   #withState(account: Account, cells: readonly string[], place: Place): Account {
-    for (const [at, name] of this.#states) {
-      const state = stateIn(textAt(cells, at), name);
+    for (const at of this.#used) {
+      const { name = '', use } = this.#columns[at] ?? {};
+      const state = use === 'state' ? this.#states.stateIn(plainCell(textAt(cells, at)), at) : 'enabled';
+      if (state === 'unclear') this.#firstUnclear ??= place;
       if (state === 'unclear')
         this.#warnings.add(
           place,
@@ -232,6 +265,11 @@ class AccountRows {
       this.problems.add(
         place,
         'an earlier row has the same username; if their domains differ, set realm to the one that counts',
+      );
+    if (this.#firstUnclear && this.#files.every(({ accounts, disabled }) => accounts === disabled))
+      this.problems.add(
+        this.#firstUnclear,
+        'a column of states says neither yes nor no, and no account would be enabled',
       );
     const empty = this.#files.filter(({ isEmpty }) => isEmpty);
     const isEmpty = this.problems.isEmpty && empty.length === this.#files.length;

@@ -3,7 +3,7 @@
 // same address again, try the next one, or give up.
 
 import { applyRequest } from '../../../dialog/record/apply.ts';
-import { noteFailedAttempt } from '../../../dialog/record/billing.ts';
+import { isdnCauseOf, noteFailedAttempt } from '../../../dialog/record/billing.ts';
 import { type FailedAttempt } from '../../../dialog/record/billing-record.ts';
 import { retargetCall, type CalleeStart } from '../../../dialog/record/call-start.ts';
 import { skipCalleeCSeq } from '../../../dialog/messages/epoch-cseq.ts';
@@ -185,9 +185,9 @@ export class CalleeSearch {
     }
   }
 
-  #noteFailure(outcome: FailedAttempt['outcome'], status: number): void {
+  #noteFailure(outcome: FailedAttempt['outcome'], status: number, cause = 0): void {
     this.#parts.writer.edit(this.#start.call, (record) => {
-      noteFailedAttempt(record, { outcome, status }, this.#runtime.wallMs());
+      noteFailedAttempt(record, { outcome, status, cause: cause || undefined }, this.#runtime.wallMs());
     });
   }
 
@@ -459,7 +459,8 @@ export class CalleeSearch {
     const { call } = this.#start;
     const { address, logIn } = attempt.start;
     this.#lastFailure = flat(`${String(response.status)} ${response.reason.slice(0, MAX_PHRASE)}`);
-    if (step !== 'repeat' && !isHungUp(call)) this.#noteFailure('rejected', response.status);
+    if (step !== 'repeat' && !isHungUp(call))
+      this.#noteFailure('rejected', response.status, isdnCauseOf(response));
     if (step === 'relay') {
       if (!this.#tryThroughOtherPod(attempt, response.status)) this.#refused(response);
     } else if (step === 'refused' || isHungUp(call)) {

@@ -4,7 +4,8 @@
 import type { CalleeStart } from '../../../dialog/record/call-start.ts';
 import type { PeerAddress } from '../../../dialog/record/record.ts';
 import { relayedStatus } from '../../../dialog/messages/unavailable.ts';
-import { listsStatus } from '../../../schema/routing/next-on.ts';
+import { isdnCauseOf } from '../../../dialog/record/billing.ts';
+import { listsResponse } from '../../../schema/routing/next-on.ts';
 import type { SipMessage } from '../../../sip/index.ts';
 import type { Admitted } from '../admission/admission.ts';
 import type { CallLimits } from '../admission/call-limits.ts';
@@ -242,7 +243,7 @@ export class RequestTargets {
     const { route } = this.#current;
     if (route && mayFollow(response, route)) return this.#follow(response, route);
     const goesOn = route?.nextOn
-      ? listsStatus(route.nextOn, status) && this.#goOn()
+      ? listsResponse(route.nextOn, status, isdnCauseOf(response)) && this.#goOn()
       : this.#goesOnAfter(status);
     if (goesOn) return relayedStatus(status);
     if (route && (status === 401 || status === 407)) this.#parts.challenges.add(this.#request, this.servers);

@@ -1,6 +1,11 @@
 import { printable } from '../../../common/printable.ts';
 import { unknownPlaceholders } from '../../../dialog/rewriting/placeholders.ts';
-import type { ListenerConfig, RouteConfig, TargetConfig } from '../../../schema/config/proxy-config.ts';
+import {
+  hiddenByBlock,
+  type ListenerConfig,
+  type RouteConfig,
+  type TargetConfig,
+} from '../../../schema/config/proxy-config.ts';
 import { blockedRewrites } from './blocked-rewrites.ts';
 import {
   contactWarnings,
@@ -27,6 +32,7 @@ export function routingWarnings({ listeners, routes, targets }: Routing): string
     ...targets.flatMap((target) => registerWarnings(target, listeners)),
     ...firstOnlyWarnings({ listeners, routes, targets }),
     ...sourceWarnings({ listeners, routes, targets }),
+    ...hiddenByBlock({ listeners, routes, targets }),
     ...blockedRewrites(routes, targets),
     ...routes.flatMap(({ rewrite }, index) => placeholderWarnings(rewrite, `routes[${index}]`)),
     ...targets.flatMap(({ rewrite }, index) => placeholderWarnings(rewrite, `targets[${index}]`)),

@@ -32,7 +32,7 @@ export class NumberTables {
     this.#parts = parts;
     this.#wanted = config;
     this.#inForce = config;
-    for (const source of tablesIn(config).keys()) this.#tables.set(source, new PodTable(source, runtime));
+    for (const source of tablesIn(config).keys()) this.#tables.set(source, this.#newTable(source));
     runtime.metrics.onScrape(this.#sample.bind(this));
   }
 
@@ -93,6 +93,10 @@ export class NumberTables {
     else this.#update();
   }
 
+  #newTable(source: string): PodTable {
+    return new PodTable(source, this.#runtime, (other) => this.#tables.get(other)?.table);
+  }
+
   #update(): void {
     const { routes, targets } = this.#wanted;
     const sources = [...tablesIn({ routes }).keys()];
@@ -104,7 +108,7 @@ export class NumberTables {
     let freeBytes = sources.reduce((free, source) => free - (this.#tables.get(source)?.bytes ?? 0), maxBytes);
     let keepBytes = maxBytes;
     for (const source of sources) {
-      const table = this.#tables.get(source) ?? new PodTable(source, this.#runtime);
+      const table = this.#tables.get(source) ?? this.#newTable(source);
       const roomBytes = freeBytes + table.bytes;
       this.#tables.set(source, table);
       table.settle(this.#wanted, roomBytes, keepBytes);

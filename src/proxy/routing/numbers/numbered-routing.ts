@@ -1,9 +1,4 @@
-import {
-  isInternational,
-  lacksTable,
-  sourceOf,
-  type NumberLookup,
-} from '../../../schema/routing/number-settings.ts';
+import { lacksTable, sourceOf, type NumberLookup } from '../../../schema/routing/number-settings.ts';
 import { calledTargets, type ProxyConfig, type RouteConfig } from '../../../schema/config/proxy-config.ts';
 
 export type Routing = Pick<ProxyConfig, 'routes' | 'targets'>;
@@ -33,10 +28,6 @@ export function withTables(routes: readonly RouteConfig[], tableOf: TableOf): Ro
   return routes.map((route) => {
     const { numbers } = route;
     const table = numbers && tableOf(sourceOf(numbers));
-    if (!table) return route;
-    return {
-      ...route,
-      numbers: { ...numbers, ...(isInternational(numbers, table) && { international: true }), table },
-    };
+    return table ? { ...route, numbers: { ...numbers, table } } : route;
   });
 }

@@ -1,7 +1,7 @@
 import { defined } from '../../../common/defined.ts';
 import type { ReadTable } from '../../../numbers/read-table.ts';
 import { checkTable } from '../../../numbers/table-check.ts';
-import type { TableRouting } from '../../../numbers/table-routing.ts';
+import type { TableOf, TableRouting } from '../../../numbers/table-routing.ts';
 import { surveyOf, type TableSurvey } from '../../../numbers/table-survey.ts';
 import type { TableVersion } from '../../../numbers/table-version.ts';
 import { tableWarnings } from '../../../numbers/table-warnings.ts';
@@ -12,9 +12,17 @@ const MIB = 2 ** 20;
 
 type Content = ReadTable | TableVersion;
 
+/** A check of a content, and what it has looked at. `others` has the checksums of the other tables, by their sources. */
+interface Checked {
+  readonly inputs: readonly unknown[];
+  readonly others: ReadonlyMap<string, number | undefined>;
+  readonly problem: string | undefined;
+}
+
 /** One number table of a pod: the content in force, and a newer one that is not. */
 export class PodTable {
   readonly #source: string;
+  readonly #tableOf: TableOf;
   readonly #runtime: Pick<Runtime, 'log' | 'metrics'>;
   #inForce: Content | undefined;
   /**
@@ -27,7 +35,7 @@ export class PodTable {
   #problem: string | undefined;
   #warning: string | undefined;
   /** The cached result of the last check, so that a change of one table does not repeat the checks of all others. */
-  #checked: { readonly inputs: readonly unknown[]; readonly problem: string | undefined } | undefined;
+  #checked: Checked | undefined;
   /** The last survey of the content in force. */
   #survey: TableSurvey | undefined;
   #isSurveying = false;
@@ -36,13 +44,20 @@ export class PodTable {
   /** Why the operator refuses the newest content, which the pod then never sees. */
   operatorsProblem: string | undefined;
 
-  constructor(source: string, runtime: Pick<Runtime, 'log' | 'metrics'>) {
+  /** `tableOf` finds the other tables, whose order in the routes decides whether a block works. */
+  constructor(source: string, runtime: Pick<Runtime, 'log' | 'metrics'>, tableOf: TableOf) {
+    this.#tableOf = tableOf;
     this.#source = source;
     this.#runtime = runtime;
   }
 
   get inForce(): TableVersion | undefined {
     return this.#inForce;
+  }
+
+  /** The content against which other tables are checked. */
+  get table(): TableVersion['table'] | undefined {
+    return (this.#inForce ?? this.#offered)?.table;
   }
 
   /** The memory of the content in force. */
@@ -166,10 +181,22 @@ export class PodTable {
 
   #check(content: Content | undefined, routing: TableRouting): string | undefined {
     if (content === undefined || !('problems' in content)) return undefined;
-    const inputs = [content, routing.routes, routing.targets];
-    if (this.#checked?.inputs.every((each, index) => each === inputs[index]) !== true)
-      this.#checked = { inputs, problem: checkTable(this.#source, content, routing).text };
-    return this.#checked.problem;
+    const inputs = [content, routing.listeners, routing.routes, routing.targets];
+    const last = this.#checked;
+    const isSame = last?.inputs.every((each, index) => each === inputs[index]) === true;
+    if (
+      isSame &&
+      [...last.others].every(([source, checksum]) => this.#tableOf(source)?.checksum === checksum)
+    )
+      return last.problem;
+    const others = new Map<string, number | undefined>();
+    const problem = checkTable(this.#source, content, routing, (source) => {
+      const table = this.#tableOf(source);
+      others.set(source, table?.checksum);
+      return table;
+    }).text;
+    this.#checked = { inputs, others, problem };
+    return problem;
   }
 
   #take(offered: TableVersion): void {

@@ -10,7 +10,7 @@ import type { Route } from './routes.ts';
 export function blockOf(route: Route, contact: Route['contact']): RouteAnswer | undefined {
   const { dialing, origin, rewrites, target } = route;
   const { answered, blocks, position, request } = origin;
-  if (!blocks || !request) return undefined;
+  if (!blocks || !request || (route.isEmergency && !contact)) return undefined;
   const forms = formsOf(request.message.requestUri, {
     rewrites,
     ofServices: answered?.rewrites ?? [],

@@ -8,12 +8,11 @@ import { lacksTable, type NumberRow } from '../../../schema/routing/number-setti
 import type { SipUri } from '../../../sip/index.ts';
 import { isByCalled, namesCalled, type BlockRoutes } from './block-routes.ts';
 import { calledBy, forBlock, type Called } from './matching/called.ts';
-import { uriIn } from './matching/request-numbers.ts';
 import { RequestUriMatch } from './matching/request-uri-match.ts';
 import type { RouteMatcher } from './matching/route-matcher.ts';
 import type { RoutedRequest } from './matching/routed-request.ts';
 import { formOf, type NumberForm } from './number-forms.ts';
-import { rowFor, rowForUri, type TableQuery } from './number-rows.ts';
+import { rowFor, type TableQuery } from './number-rows.ts';
 import { chosenBy, rejection, tooLong, type RouteAnswer } from './route-answer.ts';
 import { noTable, noteOnRow } from './table-outcome.ts';
 import { readingsOf, uncoveredIn, type Reading } from './target-readings.ts';
@@ -115,12 +114,9 @@ export class Blocks {
   }
 
   /** What a matching route says to a passed number as it is written; undefined if it leaves it to later routes. */
-  #verdictOnPassed(
-    route: Listed,
-    uri: SipUri,
-    { dialing }: RoutedRequest,
-  ): RouteAnswer | 'routed' | undefined {
+  #verdictOnPassed(route: Listed, uri: SipUri, request: RoutedRequest): RouteAnswer | 'routed' | undefined {
     const { config, position } = route;
+    const { dialing, emergency } = request;
     const { numbers, reject } = config;
     if (reject) {
       const applies = namesCalled(config) || (this.#routes.closing.has(position) && isPublic(uri));
@@ -128,8 +124,9 @@ export class Blocks {
     }
     if (!numbers) return 'routed';
     if (!isByCalled(numbers)) return undefined;
-    if (lacksTable(config)) return noTable(chosenBy(route, ''));
-    const row = rowForUri(numbers, uri, dialing);
+    if (lacksTable(config)) return emergency === undefined ? noTable(chosenBy(route, '')) : undefined;
+    const number = request.numberIn('RequestUri');
+    const row = number && rowFor({ ...numbers, emergency }, number, dialing);
     return row?.reject ? rejection({ status: row.reject }, chosenBy(route, noteOnRow(row))) : row && 'routed';
   }
 
@@ -189,7 +186,7 @@ function calling(users: readonly string[], { message }: RoutedRequest): Called {
 function verdictOfTable(
   route: Listed,
   reading: Reading,
-  { dialing }: RoutedRequest,
+  { dialing, emergency }: RoutedRequest,
   { receiver, request }: Check,
 ): RouteAnswer | 'routed' | undefined {
   const { numbers } = route.config;
@@ -198,10 +195,10 @@ function verdictOfTable(
   const rowBy = (query: TableQuery): NumberRow | undefined => {
     if (lookUp === 'RequestUri') return rowOfReading(query, reading, dialing);
     // Such a table has judged the request by a field that is the same in all readings, but not yet for each target.
-    const uri = query.blockedAt === undefined ? undefined : uriIn(request.message, lookUp);
-    return uri && rowForUri(query, uri, request.dialing);
+    const number = query.blockedAt === undefined ? undefined : request.numberIn(lookUp);
+    return number && rowFor(query, number, request.dialing);
   };
-  const query = { ...numbers, callerAt: receiver.caller };
+  const query = { ...numbers, callerAt: receiver.caller, emergency };
   const blocking = table?.blocksTargets ? rowBy({ ...query, blockedAt: receiver.target }) : undefined;
   const row = blocking ?? rowBy(query);
   if (!row?.reject) return row && 'routed';
@@ -218,10 +215,10 @@ function rowOfReading(
   dialing: Dialing | undefined,
 ): NumberRow | undefined {
   const rowOf = ([written = '', ...others]: readonly string[]): NumberRow | undefined => {
-    const global = others.findLast((user) => user.startsWith('+'));
+    const e164 = others.findLast((user) => user.startsWith('+'));
     return rowFor(
       query,
-      { written, global, isLocal: isLocal === true && !/^(?:\+|00)/.test(written) },
+      { written, e164, isLocal: isLocal === true && !/^(?:\+|00)/.test(written) },
       dialing,
     );
   };

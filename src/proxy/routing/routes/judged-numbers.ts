@@ -3,8 +3,9 @@ import { e164Of } from '../../../numbers/dialing.ts';
 import type { RouteConfig } from '../../../schema/config/proxy-config.ts';
 import { H, withUser, type SipMessage } from '../../../sip/index.ts';
 import { calledBy, type Called } from './matching/called.ts';
+import { readNumber } from './matching/request-numbers.ts';
 import type { RoutedRequest } from './matching/routed-request.ts';
-import { globalNumberFor } from './number-rows.ts';
+import { prefersContext } from './number-rows.ts';
 
 // A number with `(0)` or a phone-context can be read in two ways, and must reach the target as the route has read it.
 // So for such a request, the route gets an extra `rewrite` rule that removes the ambiguity.
@@ -33,7 +34,7 @@ export function asJudged(
   }
   const isGlobal =
     route.hook !== undefined ||
-    globalNumberFor(route.numbers ?? {}, target) !== undefined ||
+    prefersContext(route.numbers ?? {}, readNumber(target, dialing)) ||
     !takes({ ...called, users: called.users.filter((user) => user !== global) });
   return isGlobal ? withGlobalNumber(clear, global) : clear;
 }

@@ -1,51 +1,25 @@
 // Finds the row of a route's table for a number, which the caller and the table may spell differently.
 
-import type { Dialing } from '../../../common/phone-number.ts';
-import { globalNumberIn } from '../../../dialog/addresses/uri-number.ts';
+import { MIN_PUBLIC_DIGITS, type Dialing } from '../../../common/phone-number.ts';
+import { behindFeatureCode } from '../../../numbers/carrier-variants.ts';
 import { dialledIn } from '../../../numbers/number-keys.ts';
+import { globalSpellings, nationalSpellings, type Spelling } from '../../../numbers/spellings.ts';
 import {
-  behindFeatureCode,
-  globalSpellings,
-  mayBeginGlobal,
-  type Spelling,
-  nationalSpellings,
-} from '../../../numbers/spellings.ts';
-import type { NumberReading, NumberRow, NumbersConfig } from '../../../schema/routing/number-settings.ts';
-import type { SipUri } from '../../../sip/index.ts';
-import { calledBy } from './matching/called.ts';
-import { e164In } from './matching/request-numbers.ts';
+  isInternational,
+  type NumberReading,
+  type NumberRow,
+  type NumbersConfig,
+} from '../../../schema/routing/number-settings.ts';
+import type { ReadNumber } from './matching/request-numbers.ts';
 
 /** A table, and what the choice of its rows depends on. */
-export type TableQuery = NumbersConfig & Pick<NumberReading, 'blockedAt' | 'callId' | 'callerAt'>;
-
-/** A number that is looked up. */
-export interface SoughtNumber {
-  readonly written: string;
-  /** Whether the written number lacks a country code. */
-  readonly isLocal: boolean;
-  /** Its E.164 by `dialing` or a phone-context. */
-  readonly global: string | undefined;
-}
+export type TableQuery = NumbersConfig &
+  Pick<NumberReading, 'blockedAt' | 'callId' | 'callerAt' | 'emergency'>;
 
 /** A row, and the spelling that it matches. */
 interface Match {
   readonly row: NumberRow;
   readonly user: string;
-}
-
-/** The row for the number in a URI. */
-export function rowForUri(
-  query: TableQuery,
-  uri: SipUri | undefined,
-  dialing: Dialing | undefined,
-): NumberRow | undefined {
-  // A URN or a missing header has no number, but the row `*` takes it.
-  if (!uri) return query.table?.find('', query);
-  if (uri.user === '') return undefined;
-  const written = writtenIn(uri);
-  const global = dialing ? e164In(uri, dialing) : globalNumberFor(query, uri);
-  const isLocal = dialing !== undefined && !written.startsWith('+');
-  return rowFor(query, { written, isLocal, global }, dialing);
 }
 
 /**
@@ -54,49 +28,77 @@ export function rowForUri(
  */
 export function rowFor(
   query: TableQuery,
-  number: SoughtNumber,
+  number: ReadNumber,
   dialing: Dialing | undefined,
 ): NumberRow | undefined {
-  const { global, isLocal, written } = number;
-  const [behind, globalBehind] = behindFeatureCode(written, dialing);
-  const row =
-    behind === undefined
-      ? undefined
-      : rowFor(query, { written: behind, global: globalBehind, isLocal }, dialing);
+  const { isLocal, written } = number;
+  const mayBlock = query.table?.rejects === true || query.blockedAt !== undefined;
+  const [behind, e164] = mayBlock ? behindFeatureCode(written, dialing) : [];
+  const row = behind === undefined ? undefined : rowFor(query, { written: behind, e164, isLocal }, dialing);
   if (row?.reject !== undefined) return row;
-  let best = global === undefined ? undefined : matchOf(query, global, {});
+  const global = globalIn(query, number);
+  let best = global === undefined ? undefined : matchOf(query, global);
   if (!best || best.row.pattern === '*') best = matchOf(query, written, { isLocal });
-  for (const other of otherMatches(query, number, dialing)) {
+  if (!mayBlock && !(dialing && query.table?.hasNationalRows)) return best?.row;
+  for (const other of otherMatches(query, dialledIn(written), global, dialing)) {
     const gain = uncoveredBy(best) - uncoveredBy(other);
     if (gain > 0 || (gain === 0 && other.row.reject !== undefined)) best = other;
   }
   return best?.row;
 }
 
+/** Whether the row for the global form of a number with a `phone-context` covers more of it than that for the local form. */
+export function prefersContext(query: TableQuery, { inContext, written }: ReadNumber): boolean {
+  return (
+    inContext !== undefined && uncoveredBy(matchOf(query, inContext)) < uncoveredBy(matchOf(query, written))
+  );
+}
+
+/** The number in E.164. Without `dialing`, only a context or a written `international` gives digits a country. */
+function globalIn(query: TableQuery, number: ReadNumber): string | undefined {
+  if (number.e164 !== undefined) return number.e164;
+  if (prefersContext(query, number)) return number.inContext;
+  const digits = query.international === true && !number.isLocal ? dialledIn(number.written) : '';
+  return /^[1-9]\d{6}/.test(digits) ? `+${digits}` : undefined;
+}
+
 /** The rows that match other spellings of a number and hold in them: those that reject, and those in national form. */
-function otherMatches(query: TableQuery, number: SoughtNumber, dialing: Dialing | undefined): Match[] {
-  const { blockedAt, international, table } = query;
-  if (!table?.rejects && blockedAt === undefined && !(dialing && table?.hasNationalRows)) return [];
-  const written = dialledIn(number.written);
-  const globals = globalSpellings([number.global ?? written], dialing);
+function otherMatches(
+  query: TableQuery,
+  written: string,
+  global: string | undefined,
+  dialing: Dialing | undefined,
+): Match[] {
+  const international = isInternational(query);
+  const globals = globalSpellings([global ?? written], dialing);
   const ofGlobals = globals.flatMap(({ fixed, user }) => {
     const match = matchOf(query, user, { international: international !== false });
     // In an international table, no row stands for an outside line.
     return match && rejectsBy(match.row, international === true ? 0 : fixed) ? match : [];
   });
-  const nationals = globals.flatMap((global) => nationalSpellings(global, dialing));
-  return [
-    ...ofGlobals,
-    ...[{ user: written, fixed: 0 }, ...nationals].flatMap((each) => nationalMatch(query, each) ?? []),
+  const nationals = [
+    { user: written, fixed: 0 },
+    ...globals.flatMap((each) => nationalSpellings(each, dialing)),
   ];
+  return [...ofGlobals, ...nationals.flatMap((each) => nationalMatch(query, each, international) ?? [])];
 }
 
-/** The row without a country code that holds for a national spelling. */
-function nationalMatch(query: TableQuery, { fixed, user }: Spelling): Match | undefined {
-  const match = matchOf(query, user, { international: false, isLocal: true });
+/**
+ * The row without a country code that holds for a national spelling. Where rows have country codes, such a row is one with a trunk
+ * prefix, a short code, or a whole number, which blocks both of its readings.
+ */
+function nationalMatch(
+  query: TableQuery,
+  { fixed, user }: Spelling,
+  international: boolean | undefined,
+): Match | undefined {
+  // A table takes 00 for `+`, so a longer international prefix, such as 0011, is found among the rows with a country code.
+  const match = matchOf(query, user, { international: false, isLocal: !user.startsWith('00') });
   if (!match || /^0[1-9]/.test(match.row.pattern)) return match;
-  const digits = match.row.pattern.replace(/\D/g, '');
-  const isNational = query.international !== true || digits.startsWith('0') || !mayBeginGlobal(digits);
+  const { pattern } = match.row;
+  if (user.startsWith('00') && !pattern.startsWith('0')) return undefined;
+  const isWhole = !pattern.endsWith('*') && pattern.length >= MIN_PUBLIC_DIGITS;
+  const isNational = international !== true || isWhole || /^(?:0|11)/.test(pattern);
   return isNational && rejectsBy(match.row, fixed) ? match : undefined;
 }
 
@@ -105,21 +107,9 @@ function rejectsBy({ pattern, reject }: NumberRow, fixed: number): boolean {
   return reject !== undefined && pattern.replace('*', '').length >= fixed;
 }
 
-function matchOf(query: TableQuery, user: string, reading: NumberReading): Match | undefined {
-  const row = query.table?.find(user, { ...query, ...reading });
+function matchOf(query: TableQuery, user: string, reading?: NumberReading): Match | undefined {
+  const row = query.table?.find(user, { ...query, international: isInternational(query), ...reading });
   return row && { row, user };
-}
-
-function writtenIn(target: SipUri): string {
-  return calledBy({ method: '', requestUri: target.text, target }).users[0] ?? '';
-}
-
-/** The global form of a local number with a context, if its row covers more of the number than that of the local form. */
-export function globalNumberFor(numbers: TableQuery, uri: SipUri): string | undefined {
-  const global = globalNumberIn(uri);
-  if (global === undefined) return undefined;
-  const uncovered = (user: string): number => uncoveredBy(matchOf(numbers, user, {}));
-  return uncovered(global) < uncovered(writtenIn(uri)) ? global : undefined;
 }
 
 /** How many digits of a number its row leaves open. */

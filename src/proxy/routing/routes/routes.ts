@@ -9,7 +9,7 @@ import type { DialledLeg, KeptHeader } from '../../../dialog/record/transfer-rec
 import type { BalanceSettings } from '../../../schema/routing/balance-settings.ts';
 import type { Rewrite } from '../../../dialog/rewriting/rewrite.ts';
 import { contextsIn } from '../../../dialog/addresses/uri-number.ts';
-import { sourceOf, type NumberRow } from '../../../schema/routing/number-settings.ts';
+import { lacksTable, sourceOf, type NumberRow } from '../../../schema/routing/number-settings.ts';
 import type { StatusPattern } from '../../../schema/routing/next-on.ts';
 import {
   ownTargets,
@@ -18,7 +18,7 @@ import {
   type TargetAddress,
   type TargetConfig,
 } from '../../../schema/config/proxy-config.ts';
-import type { SipMessage, SipUri } from '../../../sip/index.ts';
+import { parseUri, type SipMessage, type SipUri } from '../../../sip/index.ts';
 import type { Binding } from '../location/binding.ts';
 import type { Flow } from '../../transport/flow.ts';
 import { BlockRoutes } from './block-routes.ts';
@@ -28,7 +28,7 @@ import { CallMeter, type CallLimit, type MeterReason } from './call-meter.ts';
 import { Dialings, type Listening, type SenderOf } from './dialings.ts';
 import { asJudged } from './judged-numbers.ts';
 import { AccountRoutes } from './matching/account-routes.ts';
-import { uriIn } from './matching/request-numbers.ts';
+import { emergencyIn, uriIn } from './matching/request-numbers.ts';
 import { RouteMatcher } from './matching/route-matcher.ts';
 import type { RoutedRequest } from './matching/routed-request.ts';
 import { presentedCaller } from './presented-caller.ts';
@@ -79,6 +79,8 @@ export interface Route {
   isRegistrar: boolean;
   /** How the target reads numbers, if not like the sender. */
   dialing: Dialing | undefined;
+  /** It leads an emergency call, which no limit and no failure of a service stops. */
+  isEmergency: boolean;
   /** The meters that count the calls of the route and of its target, if they have limits. */
   meters: readonly CallMeter[];
   /** This route with its next target, for calls that the current one cannot take. */
@@ -287,34 +289,51 @@ export class RouteTable {
   }
 
   /**
-   * Whether the route of a request has `admitFirst`. The full lookup runs only if it meets the conditions of such a
-   * route.
+   * Whether a request is an emergency call, or its route has `admitFirst`. The full lookup runs only if its number or the
+   * conditions of such a route allow that.
    */
   isAdmittedFirst(request: SipMessage, flow: Flow): boolean {
-    const [position] =
-      this.#admittedFirst?.positionsFor(this.dialings.read(request, flow), flow.listener) ?? [];
-    const found = position === undefined ? undefined : this.find(request, flow);
-    return found !== undefined && 'origin' in found && found.origin.config.admitFirst === true;
+    const routed = this.dialings.read(request, flow);
+    const [position] = this.#admittedFirst?.positionsFor(routed, flow.listener) ?? [];
+    const found = (position ?? routed.emergency) === undefined ? undefined : this.find(request, flow);
+    return (
+      found !== undefined &&
+      'origin' in found &&
+      (found.isEmergency || found.origin.config.admitFirst === true)
+    );
   }
 
   /** The route for a new request, or the response with which a route answers it. Undefined if no route matches. */
   find(request: SipMessage, flow: Flow): Route | RouteAnswer | undefined {
     if (contextsIn(request.requestUri).length > 1) return SEVERAL_CONTEXTS;
     const routed = this.dialings.read(request, flow);
-    for (const position of this.#matcher.positionsFor(routed, flow.listener)) {
+    const found = this.#firstFor(routed);
+    if (routed.emergency === undefined || !found || !('origin' in found) || found.isEmergency) return found;
+    // The target would get another number that the caller has chosen.
+    routed.emergency = undefined;
+    return this.#firstFor(routed);
+  }
+
+  #firstFor(routed: RoutedRequest): Route | RouteAnswer | undefined {
+    const { dialing, emergency, listener } = routed;
+    let withoutTable: Route | RouteAnswer | undefined;
+    for (const position of this.#matcher.positionsFor(routed, listener)) {
       const route = this.#routes[position];
       if (!route || routed.oversized !== '') break;
       const { origin } = route;
       const config = asJudged(origin.config, routed, (called) =>
-        [...this.#matcher.positionsFor(routed.calling(called), flow.listener)].includes(position),
+        [...this.#matcher.positionsFor(routed.calling(called), listener)].includes(position),
       );
-      const isPlain = config === origin.config && !this.#bindsRules && !routed.dialing && !route.needsRequest;
+      const isPlain =
+        config === origin.config && !this.#bindsRules && !(dialing ?? emergency) && !route.needsRequest;
       const found = isPlain
         ? (route.outcome ??= this.#outcomeOf(origin))(routed)
         : this.#outcomeOf({ ...origin, config, request: routed })(routed);
-      if (found) return this.#unlessForAccount(routed, position, found);
+      if (emergency !== undefined && lacksTable(config)) withoutTable ??= found;
+      else if (found) return this.#unlessForAccount(routed, position, found);
     }
-    return routed.oversized === '' ? this.#unlessForAccount(routed, Infinity) : tooLong(routed.oversized);
+    if (routed.oversized !== '') return tooLong(routed.oversized);
+    return withoutTable ?? this.#unlessForAccount(routed, Infinity);
   }
 
   /** Whether the routes of a listener block any number. */
@@ -419,12 +438,14 @@ export class RouteTable {
       return tableOutcome(
         numbers,
         chosenBy.bind(undefined, origin),
-        (rows, note) =>
-          lead(
+        (found, note) => {
+          const rows = to === '' ? found : found.slice(0, 1).map((row) => ({ ...row, target: to }));
+          return lead(
             { ...origin, rows },
             rows.map(({ target }) => target),
             note,
-          ),
+          );
+        },
         (request, target) =>
           presentedCaller(request, this.#rulesOf(origin, target), this.dialingAt(target, config.via)),
       );
@@ -448,6 +469,8 @@ export class RouteTable {
     const further = next === undefined ? undefined : this.#lead(origin, next, others, chooser);
     const settings: Partial<TargetConfig> = target?.config ?? {};
     const { addresses = [], contact = '', redirects, requestHost = 'Auto' } = settings;
+    const rewrites = this.#rulesOf(origin, to);
+    const isEmergency = staysEmergency(origin.request, rewrites);
     return {
       key,
       target: to,
@@ -455,20 +478,31 @@ export class RouteTable {
       ...forAllTargets(origin),
       addresses: addressesAllowedBy(origin.answered, addresses),
       account: settings.account,
-      balancing: settings,
+      balancing: isEmergency ? { ...settings, maxCallsPerAddress: Infinity } : settings,
       mayRepeat: mayRepeatAt(target?.config, further),
       redirects: redirects?.to ?? [],
       ...whenToLeave(config, settings),
-      rewrites: this.#rulesOf(origin, to),
+      rewrites,
       requestHost,
       isRegistrar: this.#registrars.has(to),
       dialing: this.dialingAt(to, config.via),
       stableContact: contact,
-      meters: (target ? [meter, target.meter] : [meter]).filter(({ hasLimit }) => hasLimit),
+      isEmergency,
+      meters: (target ? [meter, target.meter] : [meter]).filter(({ hasLimit }) => hasLimit && !isEmergency),
       next: further,
       origin,
     };
   }
+}
+
+/** Whether a request is an emergency call, and these rules copy no other number of the caller into its Request-URI. */
+function staysEmergency(request: RoutedRequest | undefined, rewrites: readonly Rewrite[]): boolean {
+  if (request?.emergency === undefined) return false;
+  return rewrites.every(
+    ({ requestUri: { copied } = {} }) =>
+      copied === undefined ||
+      emergencyIn({ requestUri: copied, target: parseUri(copied) }, request.dialing) !== undefined,
+  );
 }
 
 function isRejection(found: Route | RouteAnswer): found is RouteAnswer {

@@ -1,9 +1,8 @@
 import type { RoutedRow } from '../../../dialog/record/billing-record.ts';
 import type { NumberRow, NumbersConfig } from '../../../schema/routing/number-settings.ts';
 import { asBytes } from '../../base/accounts/accounts.ts';
-import { uriIn } from './matching/request-numbers.ts';
 import type { RoutedRequest } from './matching/routed-request.ts';
-import { rowForUri } from './number-rows.ts';
+import { rowFor } from './number-rows.ts';
 import { rejection, type RouteAnswer } from './route-answer.ts';
 
 /** Notes and records keep only this many characters from the end of a file's path. */
@@ -21,12 +20,11 @@ export function tableOutcome<Route>(
 ): (request: RoutedRequest) => Route | RouteAnswer | undefined {
   if (numbers.table === undefined) return () => noTable(chosenBy(''));
   return (request) => {
-    const { dialing, message } = request;
-    const row = rowForUri(
-      { ...numbers, callId: message.callId, callerAt: (target) => callerOf(request, target) },
-      uriIn(message, numbers.lookUp ?? 'RequestUri'),
-      dialing,
-    );
+    const { dialing, emergency, message } = request;
+    const number = request.numberIn(numbers.lookUp ?? 'RequestUri');
+    const callerAt = (target: string): string => callerOf(request, target);
+    const row =
+      number && rowFor({ ...numbers, callId: message.callId, callerAt, emergency }, number, dialing);
     if (!row) return undefined;
     if (row.reject !== undefined) return rejection({ status: row.reject }, chosenBy(noteOnRow(row)));
     return lead([row, ...(row.further ?? [])], noteOnRow(row));

@@ -3,13 +3,8 @@
 
 import { countryCodeOf, type Dialing } from '../../../common/phone-number.ts';
 import { globalNumberIn } from '../../../dialog/addresses/uri-number.ts';
-import {
-  afterExit,
-  domesticPartOf,
-  e164Of,
-  isWholeGlobal,
-  possibleE164sOf,
-} from '../../../numbers/dialing.ts';
+import { possibleE164sOf } from '../../../numbers/carrier-variants.ts';
+import { afterExit, domesticPartOf, e164Of, isWholeGlobal } from '../../../numbers/dialing.ts';
 import { dialledIn } from '../../../numbers/number-keys.ts';
 import { calledBy } from './matching/called.ts';
 import { e164In } from './matching/request-numbers.ts';
@@ -35,9 +30,16 @@ export interface Habits {
 export function readingsOf(forms: readonly NumberForm[], habits: Habits): Reading[] {
   const leaving = forms.at(-1)?.user ?? '';
   // A form that does not reach the target, not even behind a prefix, means what it means to the sender.
-  return forms.flatMap((form) =>
-    readingsBy(leaving.endsWith(form.user) ? habits.receiver : habits.sender, form, habits),
-  );
+  return forms
+    .filter((form) => !isStripped(form, habits))
+    .flatMap((form) =>
+      readingsBy(leaving.endsWith(form.user) ? habits.receiver : habits.sender, form, habits),
+    );
+}
+
+/** Whether the config has taken only the `+` from a whole number. Such digits are the pod's own, and have no reading but that number. */
+function isStripped({ madeFrom, user }: NumberForm, { sender }: Habits): boolean {
+  return madeFrom !== undefined && afterExit(madeFrom.user, sender) === user && isWholeGlobal(user);
 }
 
 /** The reading of a number that stood behind the country code of the dialled one, and has come to the front: 0033… from +49033…. */
@@ -77,12 +79,11 @@ function readingsBy(dialing: Dialing | undefined, form: NumberForm, habits: Habi
 
 /**
  * Guesses the E.164 numbers that a target may take these digits for. Each country code counts as `given`, since a guess
- * is not enough for the block of a whole country. A whole number whose `+` the config has stripped needs no guess.
+ * is not enough for the block of a whole country.
  */
-function guessesOf({ madeFrom, user }: NumberForm, dialing: Dialing): Reading[] {
+function guessesOf({ user }: NumberForm, dialing: Dialing): Reading[] {
   const [digits] = /^\+?\d+/.exec(dialledIn(user)) ?? [];
-  const isStripped = madeFrom && afterExit(madeFrom.user, dialing) === user && isWholeGlobal(user);
-  if (digits === undefined || isStripped) return [];
+  if (digits === undefined) return [];
   return possibleE164sOf(digits, dialing).map((each) => ({
     users: [each],
     given: [`+${countryCodeOf(each.slice(1))}`],

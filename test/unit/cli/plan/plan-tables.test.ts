@@ -112,10 +112,10 @@ describe('rehome plan for a config file with a number table', () => {
       { target: 'carrier', file: 'deck.csv', columns },
       { target: 'agents', file: 'flat.csv' },
     ];
-    return configWith('', { numbers: { decks }, ...route });
+    return configWith('', { numbers: { decks, international: true }, ...route });
   };
 
-  test('shows the meaning of each column, the rows in force and an example, but not within JSON', async () => {
+  test('shows the meaning of each column, the rows in force and how the first are read, but not within JSON', async () => {
     const config = withDeck(
       'Country,Dial,Rate,Valid from,Fee\nDE,49,0.3,2099-01-01,1\nDE,49,0.2,2020-01-01,1',
       {},
@@ -128,7 +128,7 @@ describe('rehome plan for a config file with a number table', () => {
       '  column 3 "rate": rate',
       '  column 4 "valid from": first day',
       '  column 5 "fee": ignored, as the config says',
-      '  for example, line 3: 49* goes to carrier, rate 0.2, since 2020-01-01T00:00Z',
+      '  line 3: 49* (+49*) goes to carrier, rate 0.2, since 2020-01-01T00:00Z',
     ]);
     expect(JSON.parse((await run('-f', config, '-o', 'json')).stdout)).toHaveLength(1);
   });

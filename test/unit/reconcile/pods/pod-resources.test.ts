@@ -1,6 +1,5 @@
 import { expect, test } from '@jest/globals';
 import type { Pod } from '../../../../src/kube/objects.ts';
-import { settled } from '../settled.ts';
 import { SimulatedCluster } from '../world.ts';
 
 function newPod(podTemplate: object): Pod {

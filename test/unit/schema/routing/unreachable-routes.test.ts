@@ -3,6 +3,7 @@ import { DocumentPosition } from '../../../../src/schema/base/document-position.
 import { UNDERSTOOD_FIELDS, unknownFields } from '../../../../src/schema/reports/understanding.ts';
 import { facingListeners } from '../../../../src/schema/routing/called-targets.ts';
 import { checkRouting } from '../../../../src/schema/routing/checks.ts';
+import { hiddenByBlock } from '../../../../src/schema/routing/unreachable-routes.ts';
 
 const to = (match?: object, others: object = {}): object => ({
   from: 'in',
@@ -55,7 +56,6 @@ test.each<[string, object[]]>([
   ['a block of callers below a route that takes every call', [to(), block({ from: '+1900*' })]],
   ['a fraud list below such a route', [to(), TABLE]],
   ['a second route without conditions', [to(), to()]],
-  ['an exception below its block', [block(PREMIUM), to({ requestUri: '+499001234567' })]],
   [
     'a route whose patterns two others share',
     [to({ requestUri: '1*' }), to({ requestUri: '2*' }), to({ requestUris: ['10', '20*'] })],
@@ -72,6 +72,8 @@ test.each<[string, object[]]>([
 });
 
 test.each<[string, object[]]>([
+  ['a block of all calls above the other routes', [block(), TABLE, block(PREMIUM), to()]],
+  ['an exception below its block', [block(PREMIUM), to({ requestUri: '+499001234567' })]],
   ['a block above the other routes', [block(PREMIUM), to()]],
   ['a block below its exception', [to({ requestUri: '+499001234567' }), block(PREMIUM), to()]],
   ['a block that repeats a part of another', [block(PREMIUM), block({ requestUris: ['+49900*', '0900*'] })]],
@@ -88,6 +90,37 @@ test.each<[string, object[]]>([
   ['a route for all schemes below one for tel', [to({ requestUri: 'tel:*' }), to(PREMIUM)]],
 ])('%s is accepted', (_, routes) => {
   expect(problemsOf(routes)).toEqual([]);
+});
+
+test.each([
+  ['DE', '+49*', '0900*', true],
+  ['DE', '0*', '+49900*', true],
+  ['DE', '00*', '+882*', true],
+  ['US', '+1*', '900*', true],
+  ['US', '011*', '+882*', true],
+  ['IT', '+39*', '899*', true],
+  ['DE', '+33*', '0900*', false],
+  ['DE', '+49*', '118*', false],
+  ['US', '2*', '+1242*', false],
+  [undefined, '+49*', '0900*', false],
+])('in %s, a route for %s takes the calls of a later block of %s: %s', (country, taken, blocked, isDead) => {
+  const routes = [to({ requestUri: taken }), block({ requestUri: blocked })];
+  expect(problemsOf(routes, { dialing: country && { country } })).toHaveLength(Number(isDead));
+});
+
+test('the advice on a dead block leads above the decks', () => {
+  const deck = { from: 'in', numbers: { decks: [{ target: 'a', file: 'a' }] }, via: 'in' };
+  for (const dead of [TABLE, block(PREMIUM)])
+    expect(problemsOf([deck, to(), dead])).toEqual([expect.stringContaining('above the decks of routes[0]')]);
+});
+
+test.each<[object[], number]>([
+  [[block(PREMIUM), to({ requestUri: '+499001234567' })], 1],
+  [[block(), to(), to({ requestUri: '1*' })], 1],
+  [[block({ requestUri: '1*' }), to({ requestUri: '112' }), to()], 0],
+  [[block(), to({ methods: ['REGISTER'] })], 0],
+])('a route that a block hides gets a warning (%#)', (routes, warnings) => {
+  expect(hiddenByBlock({ routes })).toHaveLength(warnings);
 });
 
 test('a dead block is found below thousands of other routes', () => {

@@ -1,3 +1,4 @@
+import { isEmergencyNumber } from '../../../../common/emergency-number.ts';
 import type { Dialing } from '../../../../common/phone-number.ts';
 import type { CallNumbers } from '../../../../dialog/record/record.ts';
 import {
@@ -13,6 +14,9 @@ import { flat, H, parseUri, uriOf, type SipMessage, type SipUri } from '../../..
 
 /** The most characters of a user part that the record of a call keeps. */
 const MAX_USER = 64;
+
+/** A URI whose user has too many digits or characters for an emergency number, which spares most calls the question. */
+const LONG_USER = /^(?:sips?|tel):(?:\+?\d{9}|[^@;]{32})/;
 
 const HEADERS = {
   AssertedIdentity: H.PAssertedIdentity,
@@ -30,6 +34,36 @@ export function uriIn(request: SipMessage, field: UserField): SipUri | undefined
     .slice(0, field === 'Diversion' ? 1 : 2)
     .flatMap((value) => parseUri(uriOf(value)) ?? []);
   return uris.find((uri) => numberIn(uri) !== undefined) ?? uris[0];
+}
+
+/** The one reading of what a sender has written. */
+export interface ReadNumber {
+  /** The user without escapes; '' for a URN or a missing header. */
+  readonly written: string;
+  /** Its E.164 by the sender's `dialing`; undefined for a short code, an extension or a name, and without `dialing`. */
+  readonly e164: string | undefined;
+  /** Its global form by its `phone-context`. */
+  readonly inContext?: string | undefined;
+  /** Whether the written digits are known to lack a country code. */
+  readonly isLocal: boolean;
+}
+
+/** Reads the number in a URI, as a sender with this `dialing` means it. */
+export function readNumber(uri: UserOfUri | undefined, dialing: Dialing | undefined): ReadNumber {
+  const written = uri ? ((uri.scheme === 'tel' ? numberIn(uri) : undefined) ?? unescaped(uri.user)) : '';
+  const isLocal = dialing !== undefined && !written.startsWith('+');
+  return { written, e164: e164In(uri, dialing), inContext: uri && globalNumberIn(uri), isLocal };
+}
+
+/** The emergency number or URN in a Request-URI; undefined for any other. A context may make such digits an extension. */
+export function emergencyIn(
+  { requestUri, target }: Pick<SipMessage, 'requestUri' | 'target'>,
+  dialing: Dialing | undefined,
+): string | undefined {
+  if (LONG_USER.test(requestUri)) return undefined;
+  const user = target ? numberIn(target) : requestUri.toLowerCase().replace(/^urn:/, '');
+  if (user === undefined || !isEmergencyNumber(user, dialing)) return undefined;
+  return target && globalNumberIn(target) !== undefined ? undefined : user;
 }
 
 /** The public number in a URI in E.164; undefined for other users, and without `dialing`. */

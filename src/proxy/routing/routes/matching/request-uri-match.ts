@@ -1,5 +1,9 @@
 import { dialledNumber } from '../../../../common/phone-number.ts';
-import { parseRequestUriPattern, withoutSeparators } from '../../../../common/request-uri-pattern.ts';
+import {
+  parseRequestUriPattern,
+  withoutSeparators,
+  withStarKeys,
+} from '../../../../common/request-uri-pattern.ts';
 import { unescaped } from '../../../../dialog/addresses/uri-number.ts';
 import { MAX_FIXED } from '../../../../numbers/spellings.ts';
 import type { Called } from './called.ts';
@@ -23,7 +27,7 @@ export class RequestUriMatch {
 
   constructor(text: string) {
     const { host, port = '*', scheme, user } = parseRequestUriPattern(text);
-    const whole = host === undefined ? user : text;
+    const whole = host === undefined ? user : withStarKeys(text);
     const number = scheme === 'tel' ? dialledNumber(user) : withoutSeparators(user);
     this.#scheme = scheme;
     this.#address = new Glob(whole.toLowerCase().split('*'));

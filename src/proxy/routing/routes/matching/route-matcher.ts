@@ -1,3 +1,4 @@
+import { parseRequestUriPattern } from '../../../../common/request-uri-pattern.ts';
 import type { Steps } from '../../../../common/steps.ts';
 import type { RouteConfig } from '../../../../schema/config/proxy-config.ts';
 import { DEFAULT_METHODS } from '../../../../schema/routing/match-settings.ts';
@@ -12,7 +13,12 @@ interface Entry {
   readonly methods: readonly string[];
   readonly conditions: readonly NamedCondition[];
   readonly isBlock: boolean;
+  /** The users in the patterns of a block that are short enough for an emergency number, or are URNs. */
+  readonly shortUsers: readonly string[];
 }
+
+/** The length of the longest emergency number, with a country code. */
+const MAX_SHORT_USER = 9;
 
 /** Of a longer list of patterns, only the first ones count for likeness. */
 const MAX_COMPARED = 8;
@@ -44,6 +50,7 @@ export class RouteMatcher {
         methods: match.methods ?? DEFAULT_METHODS,
         conditions,
         isBlock: reject !== undefined,
+        shortUsers: reject ? shortUsersIn(match) : [],
       });
     }
     const matcher = new RouteMatcher();
@@ -77,9 +84,22 @@ export class RouteMatcher {
     for (const candidate of routes?.index.candidatesFor(request) ?? []) {
       const entry = routes?.entries[candidate];
       if (entry?.methods.includes(request.message.method) !== true) continue;
+      const { emergency } = request;
+      if (emergency !== undefined && entry.isBlock && !entry.shortUsers.includes(emergency)) continue;
       if (entry.conditions.every((each) => each.holds(request))) yield entry.position;
     }
   }
+}
+
+function shortUsersIn({
+  requestUri,
+  requestUris = [],
+  to = [],
+}: NonNullable<RouteConfig['match']>): string[] {
+  const patterns = [requestUri ?? [], requestUris, to].flat().map(parseRequestUriPattern);
+  return patterns.flatMap(({ scheme, user }) =>
+    scheme === 'urn' || user.length <= MAX_SHORT_USER ? user : [],
+  );
 }
 
 function missOf({ conditions, methods, position }: Entry, request: RoutedRequest): Miss {

@@ -1,6 +1,8 @@
+import { isEmergencyNumber } from '../../../../common/emergency-number.ts';
+import type { UserField } from '../../../../schema/config/proxy-config.ts';
 import { isIP } from 'node:net';
 import { networkBits } from '../../../../common/network-bits.ts';
-import type { Dialing } from '../../../../common/phone-number.ts';
+import { isLongNumber, type Dialing } from '../../../../common/phone-number.ts';
 import type { CallNumbers } from '../../../../dialog/record/record.ts';
 import {
   H,
@@ -13,7 +15,7 @@ import {
 } from '../../../../sip/index.ts';
 import type { Flow } from '../../../transport/flow.ts';
 import { calledBy, forBlock, type Called } from './called.ts';
-import { numbersIn } from './request-numbers.ts';
+import { emergencyIn, numbersIn, readNumber, uriIn, type ReadNumber } from './request-numbers.ts';
 
 /** The most values of one header that routes compare, and their size together. They bound the time that matching takes. */
 const MAX_VALUES = 64;
@@ -39,9 +41,12 @@ export class RoutedRequest {
   readonly dialing: Dialing | undefined;
   /** The name of a header that was asked for, and that has too many values or bytes to be compared; '' for none. */
   oversized = '';
+  /** The emergency number that it calls, with which it passes all blocks that do not name that very number. */
+  emergency: string | undefined;
   readonly #isTrusted: boolean;
   readonly #uris: Partial<Record<Party, readonly Called[]>> = {};
   #forBlocks: Map<string, readonly Called[]> | undefined;
+  readonly #read: Partial<Record<UserField, ReadNumber>> = {};
   #numbers: CallNumbers | undefined;
   #sourceBits: readonly string[] | undefined;
   /** The header fields, by their plain name. */
@@ -61,6 +66,7 @@ export class RoutedRequest {
     this.listener = listener;
     this.login = login;
     this.#isTrusted = isTrusted;
+    this.emergency = emergencyIn(message, dialing);
   }
 
   /** The source as binary digits; nothing if it is known only by a name. */
@@ -83,7 +89,16 @@ export class RoutedRequest {
     const flow = { address: this.source, listener: this.listener, login: this.login };
     const other = new RoutedRequest(this.message, flow, this.#isTrusted, dialing);
     other.#uris.requestUri = [called];
+    // The last digits of a public number, which a rewrite has left, are an extension.
+    const [user = ''] = isLongNumber(this.message.target?.user ?? '') ? [] : called.users;
+    other.emergency = isEmergencyNumber(user, dialing) ? user : undefined;
     return other;
+  }
+
+  /** The number in a field; undefined if its URI has no user. */
+  numberIn(field: UserField): ReadNumber | undefined {
+    const uri = uriIn(this.message, field);
+    return uri?.user === '' ? undefined : (this.#read[field] ??= readNumber(uri, this.dialing));
   }
 
   uris(party: Party): readonly Called[] {

@@ -19,6 +19,12 @@ test.each([
   ['status', '', 'secret', 0],
   ['disabled', 'FALSE', 'secret', 0],
   ['blocked', 'NULL', 'secret', 0],
+  ['enabled', 'WAHR', 'secret', 0],
+  ['enabled', 'VRAI', 'secret', 0],
+  ['State', 'California', 'secret', 0],
+  ['Account Status', 'Suspended', '', 0],
+  ['State', 'locked', '', 0],
+  ['enabled', 'FALSCH', '', 0],
   ['enabled', 'no', '', 0],
   ['Active', '0', '', 0],
   ['enabled', 'f', '', 0],
@@ -29,7 +35,9 @@ test.each([
 ])(
   'with %s = "%s", an account has the password "%s" and %i warnings',
   async (column, cell, password, count) => {
-    const { office, warnings } = await withCell(column, cell);
+    const { office, warnings } = await read(
+      `username,password,${column}\noffice,secret,"${cell}"\nother,secret,active`,
+    );
     expect([office.password, warnings.length]).toEqual([password, count]);
   },
 );
@@ -45,9 +53,37 @@ test.each(['Expires', 'valid_until', 'allowed_ip', 'call-limit'])(
   async (name) => {
     const bytes = Buffer.from(`username,password,${name}\noffice,secret,1`);
     const { problems } = await readAccounts([{ name: 'a.csv', bytes }], 'rehome');
-    expect(problems.lines).toEqual([expect.stringMatching(/^a\.csv:1: .* seems to restrict accounts/)]);
+    expect(problems.lines).toEqual([expect.stringMatching(/^a\.csv:2: .* seems to restrict accounts/)]);
   },
 );
+
+test.each([
+  [
+    'username,password,billing\noffice,secret,paid\nagent,secret,Suspended',
+    'a.csv:3: the column "billing" seems to restrict',
+  ],
+  ['username,password,valid from\noffice,secret,2099-01-01', 'the column "valid from" seems to restrict'],
+  ['extension,password,secret\n201,1234,long-and-random', 'the column "password" has a second password'],
+  ['username,password,enabled\noffice,secret,igaz\nagent,secret,no', 'no account would be enabled'],
+])('the table %j is refused', async (text, why) => {
+  expect(
+    (await readAccounts([{ name: 'a.csv', bytes: Buffer.from(text) }], 'rehome')).problems.text,
+  ).toContain(why);
+});
+
+test.each([
+  'username,password,expires,allowed ip\noffice,secret,never,',
+  'username,password,valid from,voicemail\noffice,secret,2020-01-01,disabled',
+  'username,password,secret\noffice,,secret',
+  'username,password,maxCalls\noffice,secret,10\nTotal,1,10',
+])('no cell of %j changes who may call', async (text) => {
+  expect(await read(text)).toMatchObject({ names: ['office'], office: { password: 'secret' } });
+});
+
+test('accounts may all be disabled in clear words, and one may be called total', async () => {
+  expect((await withCell('enabled', 'no')).office.isDisabled).toBe(true);
+  expect((await read('username,password\ntotal,long-and-random')).names).toEqual(['total']);
+});
 
 test('a row that is commented out is no account, but a password may begin with #', async () => {
   expect((await read('username,password\n#office,secret')).names).toEqual([]);

@@ -1,4 +1,5 @@
 import { expect, test } from '@jest/globals';
+import { buildResponse, H } from '../../../../../src/sip/index.ts';
 import { proxyConfig } from '../../fakes.ts';
 import { CALLER, requestText, TestPod } from '../../test-pod.ts';
 
@@ -81,6 +82,27 @@ test('a call that the next address answers after ringing elsewhere is connected'
 
 test.each([399, 700, '3xx', '50x', 'timeout', 404.5])('nextOn refuses %j', (status) => {
   expect(() => podWith({ target: [status] })).toThrow(
-    'a status code from 400 to 699, or one of 4xx, 5xx and 6xx',
+    'a status code from 400 to 699, one of 4xx, 5xx and 6xx, or a Q.850 cause',
   );
 });
+
+test.each([
+  [480, 'Q.850;cause=34;text="No circuit"', [34, 34, 34]],
+  [480, 'SIP;cause=480, Q.850 ; cause=34', [34, 34, 34]],
+  [480, 'Q.850;cause=19', [19]],
+  [480, 'SIP;cause=34', [0]],
+  [422, 'Q.850;cause=34', [34]],
+])(
+  'with nextOn: [cause 34], a %i with the Reason %s leads to attempts with the causes %j',
+  (status, reason, causes) => {
+    const pod = podWith({ target: ['cause 34'] });
+    for (const address of [FIRST, SECOND, BACKUP])
+      for (const invite of pod.sentTo(address, 'INVITE'))
+        pod.receive(buildResponse(invite, status, { headers: [[H.Reason, reason]], toTag: 'x' }), {
+          ...CALLER,
+          listener: 'trunk',
+        });
+    pod.clock.advance(40_000);
+    expect(pod.cdrs[0].attempts.map(({ cause }) => cause)).toEqual(causes);
+  },
+);

@@ -149,7 +149,7 @@ test('an allowed number reaches the carrier as the same number, in any country, 
       const here = other ?? there;
       const plan: DialPlan = {
         blocked: ['+882*', '7700*'],
-        allowed: ['100', `+${there.code}*`],
+        allowed: ['700', `+${there.code}*`],
         hasCatchAll: true,
         sender: { country: here.country },
         receiver: { country: there.country },

@@ -102,7 +102,7 @@ function copying(plan: DialPlan): DialPlan {
 
 const OVERFLOWING = { to: 'first', overflow: ['carrier'] };
 
-/** Each way in which a number gets to a carrier. Where it is not the dialled one, the caller has dialled 100. */
+/** Each way in which a number gets to a carrier. Where it is not the dialled one, the caller has dialled 700. */
 export const WAYS: Record<string, Way> = {
   route: (plan, user) => atCarrier(called(configOf(plan), inviteTo(user))),
   table: (plan, user) => atCarrier(called(configOf(plan, { numbers: { file: 'n' } }), inviteTo(user))),
@@ -113,24 +113,24 @@ export const WAYS: Record<string, Way> = {
     pod.pod.dispatcher.resumeInvite(inviteTo(user), CALLER, sampleRecord());
     return atCarrier(pod);
   },
-  copyFrom: (plan, user) => atCarrier(called(configOf(copying(plan)), inviteTo('100', user))),
+  copyFrom: (plan, user) => atCarrier(called(configOf(copying(plan)), inviteTo('700', user))),
   'target of a hook': (plan, user) =>
     atCarrier(
-      called(configOf(copying(plan), { to: 'first', hook: HOOK }), inviteTo('100', user), {
+      called(configOf(copying(plan), { to: 'first', hook: HOOK }), inviteTo('700', user), {
         targets: ['carrier'],
       }),
     ),
   'user of a hook': (plan, user) =>
     atCarrier(
-      called(configOf(plan, { to: 'carrier', hook: HOOK }), inviteTo('100'), {
+      called(configOf(plan, { to: 'carrier', hook: HOOK }), inviteTo('700'), {
         rewrite: { requestUri: { user } },
       }),
     ),
   redirect: (plan, user) =>
-    atCarrier(responding(called(configOf(plan, { to: 'first' }), inviteTo('100')), 302, user)),
+    atCarrier(responding(called(configOf(plan, { to: 'first' }), inviteTo('700')), 302, user)),
   'redirect server': (plan, user) => {
     const route = { to: 'first', ask: { target: 'first', targets: ['carrier'] } };
-    return atCarrier(responding(called(configOf(plan, route), inviteTo('100')), 302, user));
+    return atCarrier(responding(called(configOf(plan, route), inviteTo('700')), 302, user));
   },
   transfer: (plan, user) => {
     const routes = routesOf(plan, 'trunk', { to: 'carrier', via: 'untrusted' });

@@ -103,7 +103,7 @@ test.each<[string, (id: string) => RouteMatch]>([
 });
 
 test('a table is built in small steps, and the former routes apply until the last one', () => {
-  const invite = message(requestText('INVITE', 'sip:999@b'));
+  const invite = message(requestText('INVITE', 'sip:998@b'));
   const table = new RouteTable({ routes: [{ from: 'public', reject: { status: 403 } }], targets: [] });
   const requestUris = Array.from({ length: 1_000 }, (_, at) => String(at));
   const steps = table.replaceInSteps({
