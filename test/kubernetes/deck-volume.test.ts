@@ -104,7 +104,11 @@ describe('a rate deck of 25 MB on a volume, in pods of 512 MiB', () => {
       await write(ROWS);
       const faults = await faultsWhile(cluster, {}, async (scene) => {
         const old = await cluster.pods();
-        const numbers = { claimName: 'decks', decks: [{ target: 'phones', file: 'carrier.csv' }] };
+        const numbers = {
+          claimName: 'decks',
+          international: true,
+          decks: [{ target: 'phones', file: 'carrier.csv' }],
+        };
         await cluster.upgrade({ routes: [{ from: 'public', numbers, via: 'internal' }] });
         await scene.untilAway(old);
         await untilInForce(ROWS);

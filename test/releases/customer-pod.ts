@@ -156,8 +156,8 @@ function configure(config: ConfigDocument, tables: CustomerRecording['tables']):
   ];
   config.routes = [
     { from: 'internal', match: { methods: ['REGISTER'] }, to: 'registrar', via: 'internal' },
-    { from: 'internal', numbers: { file: 'fraud.csv' }, via: 'internal' },
-    { from: 'internal', numbers: { decks }, via: 'internal' },
+    { from: 'internal', numbers: { file: 'fraud.csv', international: true }, via: 'internal' },
+    { from: 'internal', numbers: { decks, international: true }, via: 'internal' },
     { from: 'internal', to: 'dialled', via: 'public' },
   ];
   config.replication = { factor: 0 };

@@ -42,7 +42,11 @@ function writeConfig(rows: number): string {
     roster: { members: [{ pod: 'edge-0', mesh: '127.0.0.11:7946' }] },
     listeners: [{ name: 'public', bind: '127.0.0.11', sources: ['127.0.0.0/24'] }],
     routes: [
-      { from: 'public', via: 'public', numbers: { decks: [{ file: 'deck.csv', target: 'carrier' }] } },
+      {
+        from: 'public',
+        via: 'public',
+        numbers: { international: true, decks: [{ file: 'deck.csv', target: 'carrier' }] },
+      },
     ],
     targets: [{ name: 'carrier', addresses: ['127.0.0.2'] }],
   });

@@ -12,7 +12,7 @@ const TIMEOUT_MS = 400_000;
 const WITHIN_MS = 120_000;
 const OPTIONS = { replicas: 1, shards: 2, nodes: 2 };
 const ROUTES = `  routes:
-    - { from: public, numbers: { claimName: decks, decks: [{ target: phones, file: a.csv }] }, via: internal }
+    - { from: public, numbers: { claimName: decks, international: true, decks: [{ target: phones, file: a.csv }] }, via: internal }
     - { from: public, reject: { status: 410 } }`;
 
 nightlyTest(
