@@ -107,8 +107,13 @@ function rejectsBy({ pattern, reject }: NumberRow, fixed: number): boolean {
   return reject !== undefined && pattern.replace('*', '').length >= fixed;
 }
 
-function matchOf(query: TableQuery, user: string, reading?: NumberReading): Match | undefined {
-  const row = query.table?.find(user, { ...query, international: isInternational(query), ...reading });
+function matchOf(
+  query: TableQuery,
+  user: string,
+  { international = isInternational(query), isLocal = false }: NumberReading = {},
+): Match | undefined {
+  const { blockedAt, callerAt, callId, emergency, table } = query;
+  const row = table?.find(user, { blockedAt, callerAt, callId, emergency, international, isLocal });
   return row && { row, user };
 }
 

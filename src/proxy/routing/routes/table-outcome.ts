@@ -24,7 +24,7 @@ export function tableOutcome<Route>(
     const number = request.numberIn(numbers.lookUp ?? 'RequestUri');
     const callerAt = (target: string): string => callerOf(request, target);
     const row =
-      number && rowFor({ ...numbers, callId: message.callId, callerAt, emergency }, number, dialing);
+      number && rowFor({ callId: message.callId, callerAt, emergency, ...numbers }, number, dialing);
     if (!row) return undefined;
     if (row.reject !== undefined) return rejection({ status: row.reject }, chosenBy(noteOnRow(row)));
     return lead([row, ...(row.further ?? [])], noteOnRow(row));
