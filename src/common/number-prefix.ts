@@ -1,6 +1,6 @@
 // What the beginning of a number in a pattern or a row stands for. Checks and reports use this; they have no whole number to read.
 
-import { COUNTRIES } from './countries.ts';
+import { COUNTRIES, type Country } from './countries.ts';
 import type { Dialing } from './phone-number.ts';
 
 /** A pattern without `+` or `0` needs so many digits to stand for national numbers, and for those of a country code. */
@@ -20,13 +20,23 @@ export function globalPrefixOf(
   const country = COUNTRIES.get(dialing?.country ?? '');
   const exit = ['+', country?.exit ?? '+', '00'].find((each) => prefix.startsWith(each));
   if (exit !== undefined) return prefix === exit ? undefined : `+${prefix.slice(exit.length)}`;
-  const hasZero = prefix.startsWith('0');
-  if (international === true && !hasZero) return `+${prefix}`;
-  if (country && (hasZero || (country.trunk !== '0' && prefix.length >= MIN_NATIONAL_PREFIX)))
-    return `+${country.code}${prefix.slice(prefix.startsWith(country.trunk) ? country.trunk.length : 0)}`;
-  return !hasZero && international === undefined && prefix.length >= MIN_GLOBAL_PREFIX
-    ? `+${prefix}`
-    : undefined;
+  if (prefix.startsWith('0')) return country && inCountry(prefix, country);
+  return globalOfBare(prefix, country, international);
+}
+
+function globalOfBare(
+  digits: string,
+  country: Country | undefined,
+  international: boolean | undefined,
+): string | undefined {
+  if (international === true) return `+${digits}`;
+  if (country && country.trunk !== '0' && digits.length >= MIN_NATIONAL_PREFIX)
+    return inCountry(digits, country);
+  return international === undefined && digits.length >= MIN_GLOBAL_PREFIX ? `+${digits}` : undefined;
+}
+
+function inCountry(national: string, { code, trunk }: Country): string {
+  return `+${code}${national.slice(national.startsWith(trunk) ? trunk.length : 0)}`;
 }
 
 /** The usual ways to dial the numbers of a prefix in E.164, which itself comes first. */

@@ -18,6 +18,15 @@ import type { TableOf, TableRouting } from './table-routing.ts';
 /** A pod checks while it carries calls, so of a longer list only the first rows are compared. */
 const MAX_COMPARED_ROWS = 20_000;
 
+/** A route of the listener, with its table if it has one. `isOwn`: that is the table which is checked. */
+interface Step {
+  readonly position: number;
+  readonly route: DraftRoute;
+  readonly table?: NumberTable;
+  readonly taking?: (pattern: string) => NumberRow | undefined;
+  readonly isOwn?: boolean;
+}
+
 /** A pattern or row that rejects, and the route that takes its calls first. */
 interface DeadBlock {
   readonly pattern: string;
@@ -34,19 +43,28 @@ export function checkDeadBlocks(
 ): void {
   const takers = new Takers();
   const dialings = senderDialings(routing, listener ?? '');
-  const own = new Set<number>();
-  let hasTakers = false;
-  for (const [position, route] of routing.routes.entries()) {
+  const steps = routing.routes.flatMap((route, position): Step | [] => {
     const { from, numbers } = route;
-    const table =
-      numbers && (numbers.lookUp ?? 'RequestUri') === 'RequestUri' ? tableOf(sourceOf(numbers)) : undefined;
-    if (from !== listener || (numbers && !table)) continue;
-    if (numbers && sourceOf(numbers) === source) own.add(position);
-    const dead = hasTakers && own.size > 0 ? firstDead(route, table, takers, dialings) : undefined;
-    const place = dead && (own.has(position) ? dead.row : own.has(dead.taker.position) && dead.taker.row);
+    if (from !== listener) return [];
+    if (!numbers) return { position, route };
+    const table = (numbers.lookUp ?? 'RequestUri') === 'RequestUri' ? tableOf(sourceOf(numbers)) : undefined;
+    return table
+      ? {
+          position,
+          route,
+          table,
+          taking: rowTaking.bind(undefined, numbers, table),
+          isOwn: sourceOf(numbers) === source,
+        }
+      : [];
+  });
+  const own = steps.filter(({ isOwn }) => isOwn).map(({ position }) => position);
+  const [first = Infinity] = own;
+  for (const [index, { isOwn, position, route, table, taking }] of steps.entries()) {
+    const dead = index > 0 && position >= first ? firstDead(route, table, takers, dialings) : undefined;
+    const place = isOwn ? dead?.row : dead && own.includes(dead.taker.position) && dead.taker.row;
     if (dead && place) problems.add(place, messageOn(dead, position, place));
-    takers.add(route, position, numbers && table && rowTaking.bind(undefined, numbers, table));
-    hasTakers = true;
+    takers.add(route, position, taking);
   }
 }
 

@@ -26,15 +26,7 @@ export function checkDeclaredReading(
   const { from = '', numbers } = route;
   if (numbers.international === false) return;
   const dialings = senderDialings(routing, from);
-  let hasPrefixes = isDeck(numbers);
-  for (const row of hasPrefixes ? [] : table.rejectingRows()) {
-    hasPrefixes ||= WITH_DIGITS.test(row.pattern);
-    const doubts = BARE.test(row.pattern) ? dialings : [];
-    const unclear = doubts.find((each) => each && mayBeNational(row.pattern.slice(0, -1), each, numbers));
-    if (unclear === undefined) continue;
-    problems.add(row, `${quoted(row.pattern)} ${adviceOn(row.pattern.slice(0, -1), unclear)}`);
-    return;
-  }
+  const hasPrefixes = isDeck(numbers) || checkBlockedPrefixes(table, numbers, dialings, problems);
   if (
     hasPrefixes &&
     numbers.international === undefined &&
@@ -45,6 +37,26 @@ export function checkDeclaredReading(
       { file: table.files[0]?.name ?? '', line: 0 },
       `has prefixes, but nothing says what callers mean by digits without +: add "dialing: { country: US }", with your country, to listener ${from}; or, if such digits always begin with a country code, add "international: true" to numbers`,
     );
+}
+
+/** Reports the first rejecting row whose prefix could be national. Returns whether any such row has a prefix. */
+function checkBlockedPrefixes(
+  table: NumberTable,
+  numbers: NumbersConfig,
+  dialings: readonly (Dialing | undefined)[],
+  problems: TableProblems,
+): boolean {
+  let hasPrefixes = false;
+  for (const row of table.rejectingRows()) {
+    hasPrefixes ||= WITH_DIGITS.test(row.pattern);
+    const digits = row.pattern.slice(0, -1);
+    const unclear =
+      BARE.test(row.pattern) && dialings.find((each) => each && mayBeNational(digits, each, numbers));
+    if (!unclear) continue;
+    problems.add(row, `${quoted(row.pattern)} ${adviceOn(digits, unclear)}`);
+    break;
+  }
+  return hasPrefixes;
 }
 
 function meetsBareDigits(route: DraftRoute): boolean {

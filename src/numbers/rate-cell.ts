@@ -12,7 +12,7 @@ const OTHER_UNIT =
 
 /** It ends before a remark such as "billed per second", which is about increments. */
 const IN_TITLE =
-  /(?:(?:rates?|prices?|preise|tariffs?)(?: are| quoted| shown)*(?: in | per |: ?| ?\()|(?:currency|unit)\W+)[^\n,;|\t.]*?(?=bill|charg|increment|[\n,;|\t.]|$)/;
+  /(?:(?:rates?|prices?|preise|tariffs?)(?: are| quoted| shown)*(?: in | per |: ?| ?\()|(?:currency|unit)\W{1,4})[^\n,;|\t.]*?(?=bill|charg|increment|[\n,;|\t.]|$)/;
 
 /** The price of a minute in a plain cell, or why it has none. A comma is a decimal comma, since no rate has thousands. */
 export function readRate(cell: string): number | 'noRate' | 'unit' {

@@ -40,14 +40,7 @@ export function checkTable(
   });
   const byRows = own.filter(({ to }) => to === undefined);
   const problems = new TableProblems(earlier);
-  const targets = byName(routing.targets);
-  const names = targets.size > MAX_SUGGESTED ? [] : [...targets.keys()].filter((name) => name !== undefined);
-  const conflicts = conflictsOf(byRows, table, routing);
-  for (const { firstRow, name, rows } of own.length > 0 && byRows.length === 0 ? [] : table.targets) {
-    const why = targets.has(name) ? conflicts.get(name) : unknown(name, problems.isFull ? [] : names);
-    if (why === undefined) continue;
-    problems.add(table.rowAt(firstRow), rows === 1 ? why : `${why} (the first of ${rows} rows)`);
-  }
+  if (own.length === 0 || byRows.length > 0) checkTargets(byRows, table, routing, problems);
   refuseOddities(source, table, routing, problems);
   const tableOf: TableOf = (each) => (each === source ? table : otherTables(each));
   // A file that could not be read has no rows to judge.
@@ -72,6 +65,23 @@ export function atRoutes(
   for (const message of messages)
     at.key('routes').index(index).key('numbers').problem('CONFIG_VALUE', message);
   return at.problems;
+}
+
+/** Reports the targets of the rows that do not exist, or that these routes cannot send to. */
+function checkTargets(
+  routes: readonly DraftRoute[],
+  table: NumberTable,
+  routing: TableRouting,
+  problems: TableProblems,
+): void {
+  const targets = byName(routing.targets);
+  const names = targets.size > MAX_SUGGESTED ? [] : [...targets.keys()].filter((name) => name !== undefined);
+  const conflicts = conflictsOf(routes, table, routing);
+  for (const { firstRow, name, rows } of table.targets) {
+    const why = targets.has(name) ? conflicts.get(name) : unknown(name, problems.isFull ? [] : names);
+    if (why === undefined) continue;
+    problems.add(table.rowAt(firstRow), rows === 1 ? why : `${why} (the first of ${rows} rows)`);
+  }
 }
 
 function unknown(name: string, names: readonly string[]): string {

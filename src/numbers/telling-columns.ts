@@ -70,25 +70,33 @@ export class TellingColumns {
 }
 
 function testOf(name: string, at: number, header: Header, hasRates: boolean): Test {
-  const isDeck = hasRates || header.hasPrefixes;
   if (COUNTRY_CODES.test(name)) return lacksCode((digits, code) => digits.startsWith(countryCodeOf(code)));
   if (AREA_CODES.test(name)) return lacksCode((digits, code) => digits.includes(code));
   if (header.rival === at)
     return (cell) =>
       CODE.test(cell) ? 'has prefixes, too: name the right column in columns.prefix' : undefined;
   if (isHistory(name)) return () => undefined;
+  return testOfTerms(name, header.meant.includes(at), { hasRates, isDeck: hasRates || header.hasPrefixes });
+}
+
+/** The test of a column that may have dates, states or, if it `isMeant` to route, further targets. */
+function testOfTerms(
+  name: string,
+  isMeant: boolean,
+  { hasRates, isDeck }: Record<'hasRates' | 'isDeck', boolean>,
+): Test {
   const dated = `has dates or states, but is not read: name it in columns as firstDay, lastDay or state, ${IGNORE}`;
   const isDated = DATED.test(name) || (isDeck && DATED_IN_DECK.test(name));
   // Dates in a deck decide between the rates of one prefix, however long ago they are.
   if (isDated && hasRates) return () => dated;
-  if (!hasRates && !isDated && header.meant.includes(at))
+  if (!hasRates && !isDated && isMeant)
     return () =>
       `is not read, since a row has one number and one target: give further targets rows with a priority, ${IGNORE}`;
-  return (cell) => {
-    if (DATE.test(cell))
-      return hasRates || ((isDated || isDeck) && mayEndOrWait(cell, name)) ? dated : undefined;
-    return isClosed(cell) || (isDated && (/\d/.test(cell) || readFlag(cell) === false)) ? dated : undefined;
-  };
+  const restricts = (cell: string): boolean =>
+    DATE.test(cell)
+      ? hasRates || ((isDated || isDeck) && mayEndOrWait(cell, name))
+      : isClosed(cell) || (isDated && (/\d/.test(cell) || readFlag(cell) === false));
+  return (cell) => (restricts(cell) ? dated : undefined);
 }
 
 /** Whether a cell says that its row is out of use. */

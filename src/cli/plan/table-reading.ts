@@ -62,16 +62,18 @@ export function meaningsIn(
     routing.routes.find((each) => each.numbers && sourceOf(each.numbers) === source) ?? {};
   const [dialing] = senderDialings(routing, from);
   const international = isInternational(numbers, table);
+  /** The values of `international` by which a row is read. */
+  const waysOf = (pattern: string): (boolean | undefined)[] => {
+    if (!pattern.endsWith('*'))
+      return pattern.length < MIN_PUBLIC_DIGITS ? [] : table.onlyRejects ? [true, false] : [international];
+    // A bare prefix is national only in a row that rejects.
+    return international === false && !table.onlyRejects && !pattern.startsWith('0') ? [] : [international];
+  };
   return (pattern) => {
     if (pattern.startsWith('+') || pattern === '*') return '';
-    const [, digits = '', end = ''] = /^(\d*)(.*)$/.exec(pattern) ?? [];
-    const isWhole = end !== '*';
-    if (pattern.length < MIN_PUBLIC_DIGITS && isWhole) return ' (as it is dialled)';
-    // Without `international`, a bare prefix is only national in a row that rejects.
-    const asked =
-      international === false && !table.onlyRejects && !digits.startsWith('0') ? [] : [international];
-    const globals = (isWhole && table.onlyRejects ? [true, false] : asked).flatMap(
-      (each) => globalPrefixOf(digits, dialing, each)?.concat(end) ?? [],
+    const [digits = ''] = /^\d*/.exec(pattern) ?? [];
+    const globals = waysOf(pattern).flatMap(
+      (each) => globalPrefixOf(digits, dialing, each)?.concat(pattern.slice(digits.length)) ?? [],
     );
     return ` (${[...new Set(globals)].join(' and ') || 'as it is dialled'})`;
   };

@@ -51,10 +51,8 @@ export function clientOf(
   { adminToken, isManaged = false, token }: AccessRules,
   isOwner: boolean,
 ): Client {
-  const { localAddress, remoteAddress = '' } = request.socket;
-  const isOnMachine = remoteAddress !== '' && (remoteAddress === localAddress || isLoopback(remoteAddress));
   const isPassedOn = isForwarded(request);
-  const isLocal = isOnMachine && !isPassedOn;
+  const isLocal = isOnMachine(request) && !isPassedOn;
   const has = (secret?: string): boolean =>
     given !== null && secret !== undefined && areEqualSecrets(given, secret);
   const hasToken = has(token) || has(adminToken);
@@ -66,6 +64,10 @@ export function clientOf(
     hasAccess,
     isAdmin: adminToken === undefined ? isLocal && hasAccess && !isManaged : has(adminToken),
   };
+}
+
+export function isOnMachine({ socket: { localAddress, remoteAddress = '' } }: IncomingMessage): boolean {
+  return remoteAddress !== '' && (remoteAddress === localAddress || isLoopback(remoteAddress));
 }
 
 /** Why a client may not use a page; undefined if it may. */

@@ -27,7 +27,7 @@ async function userAtOtherEnd({
   for (const table of TABLES) {
     const lines = (await readFile(table, 'latin1').catch(() => '')).split('\n');
     for (const line of lines.filter((each) => each.includes(port))) {
-      const { 1: own = '', 2: far = '', 7: uid, 9: inode } = line.trim().split(/\s+/);
+      const { 1: own = '', 2: far = '', 7: uid, 9: inode } = line.split(' ').filter(Boolean);
       // A socket that its process has closed has no inode, and is listed as root's.
       if (inode !== '0' && [own, far].map(endOf).join() === ends) return Number(uid);
     }

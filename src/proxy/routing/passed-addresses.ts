@@ -60,8 +60,9 @@ export function blockOfAddress(
 /** Many endpoints leave the `@` of a Call-ID in Replaces unescaped. A user has no `@`, so the first one ends it in any reading. */
 function withEscapedHeaders(address: string): string {
   const uri = uriOf(address);
-  const escaped = uri.replace(/(?<=@[^?]*\?).*/s, (headers) => headers.replaceAll('@', '%40'));
-  return address.replace(uri, () => escaped);
+  const start = uri.includes('@') ? uri.indexOf('?', uri.indexOf('@')) : -1;
+  if (start < 0) return address;
+  return address.replace(uri, () => uri.slice(0, start) + uri.slice(start).replaceAll('@', '%40'));
 }
 
 /** A response without the Contacts that its sender may not dial. A redirect that has none left becomes a 403. */

@@ -75,10 +75,13 @@ export function facingListeners(routing: DraftRouting): ReadonlyMap<string | und
   const calledBy = calledTargets(targets);
   for (const route of routes) {
     if (route?.from === undefined || route.via === undefined) continue;
-    // A table that has not been read yet may name any target.
-    const isOpen =
-      route.numbers !== undefined && route.to === undefined && !route.numbers.table && !route.numbers.decks;
-    for (const name of isOpen ? facing.keys() : calledBy(route)) facing.get(name)?.delete(route.from);
+    for (const name of mayNameAny(route) ? facing.keys() : calledBy(route))
+      facing.get(name)?.delete(route.from);
   }
   return facing;
+}
+
+/** A table that has not been read yet may name any target. */
+function mayNameAny({ numbers, to }: DraftRoute): boolean {
+  return numbers !== undefined && (to ?? numbers.table ?? numbers.decks) === undefined;
 }

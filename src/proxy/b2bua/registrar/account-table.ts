@@ -141,16 +141,7 @@ class AccountRows {
     const isHeader = (['name', 'password', 'ha1'] as const).every(
       (each) => nameOf(cellAt(each)) === (names[columns(each)] ?? ''),
     );
-    const isComment = columns('password') !== 0 && textAt(cells, 0).startsWith('#');
-    if (isHeader) return;
-    if (isComment || isTotalRow(cells.map(plainCell), this.#used)) {
-      this.#warnings.add(
-        place,
-        `the row ${isComment ? 'begins with #' : 'looks like a total'}, and is skipped`,
-      );
-      survey.isEmpty &&= !isComment || cells.slice(1).join('') === '';
-      return;
-    }
+    if (isHeader || this.#isSkipped(cells, columns, place, survey)) return;
     const hasMore = cells.slice(names.length).some((cell) => cell.trim() !== '');
     const account = hasMore
       ? 'the row has more cells than the header: put a password with a delimiter in quotation marks'
@@ -164,6 +155,18 @@ class AccountRows {
     if (whole.isDisabled) survey.disabled++;
     if (whole.isDisabled || hasSecret(whole)) survey.isEmpty = false;
     this.#enter(whole, plainCell(cellAt('domain')).toLowerCase() === this.#realm, place);
+  }
+
+  /** Whether a row is a comment or a total, which is reported. */
+  #isSkipped(cells: readonly string[], columns: Columns, place: Place, survey: AccountFileSurvey): boolean {
+    const isComment = columns('password') !== 0 && textAt(cells, 0).startsWith('#');
+    if (!isComment && !isTotalRow(cells.map(plainCell), this.#used)) return false;
+    this.#warnings.add(
+      place,
+      `the row ${isComment ? 'begins with #' : 'looks like a total'}, and is skipped`,
+    );
+    if (isComment) survey.isEmpty &&= cells.slice(1).join('') === '';
+    return true;
   }
 
   /** Refuses each unread column whose cell in this row could change who may call. */

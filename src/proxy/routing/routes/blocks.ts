@@ -116,18 +116,13 @@ export class Blocks {
   /** What a matching route says to a passed number as it is written; undefined if it leaves it to later routes. */
   #verdictOnPassed(route: Listed, uri: SipUri, request: RoutedRequest): RouteAnswer | 'routed' | undefined {
     const { config, position } = route;
-    const { dialing, emergency } = request;
     const { numbers, reject } = config;
     if (reject) {
       const applies = namesCalled(config) || (this.#routes.closing.has(position) && isPublic(uri));
       return applies ? rejection(reject, chosenBy(route, '')) : undefined;
     }
     if (!numbers) return 'routed';
-    if (!isByCalled(numbers)) return undefined;
-    if (lacksTable(config)) return emergency === undefined ? noTable(chosenBy(route, '')) : undefined;
-    const number = request.numberIn('RequestUri');
-    const row = number && rowFor({ ...numbers, emergency }, number, dialing);
-    return row?.reject ? rejection({ status: row.reject }, chosenBy(route, noteOnRow(row))) : row && 'routed';
+    return isByCalled(numbers) ? verdictOfRows(route, request) : undefined;
   }
 
   /** What the routes say to a request for this reading. */
@@ -163,6 +158,15 @@ export class Blocks {
       return matches(users) && !given.some((each) => matches([each]));
     });
   }
+}
+
+/** What the table of a route says to a passed number; undefined if it leaves it to later routes. */
+function verdictOfRows(route: Listed, request: RoutedRequest): RouteAnswer | 'routed' | undefined {
+  const { dialing, emergency } = request;
+  if (lacksTable(route.config)) return emergency === undefined ? noTable(chosenBy(route, '')) : undefined;
+  const number = request.numberIn('RequestUri');
+  const row = number && rowFor({ emergency, ...route.config.numbers }, number, dialing);
+  return row?.reject ? rejection({ status: row.reject }, chosenBy(route, noteOnRow(row))) : row && 'routed';
 }
 
 function isPublic(uri: SipUri): boolean {

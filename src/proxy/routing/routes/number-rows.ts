@@ -32,19 +32,32 @@ export function rowFor(
   dialing: Dialing | undefined,
 ): NumberRow | undefined {
   const { isLocal, written } = number;
-  const mayBlock = query.table?.rejects === true || query.blockedAt !== undefined;
-  const [behind, e164] = mayBlock ? behindFeatureCode(written, dialing) : [];
-  const row = behind === undefined ? undefined : rowFor(query, { written: behind, e164, isLocal }, dialing);
-  if (row?.reject !== undefined) return row;
+  const blocking = mayBlock(query) ? blockBehindCode(query, number, dialing) : undefined;
+  if (blocking) return blocking;
   const global = globalIn(query, number);
   let best = global === undefined ? undefined : matchOf(query, global);
   if (!best || best.row.pattern === '*') best = matchOf(query, written, { isLocal });
-  if (!mayBlock && !(dialing && query.table?.hasNationalRows)) return best?.row;
-  for (const other of otherMatches(query, dialledIn(written), global, dialing)) {
-    const gain = uncoveredBy(best) - uncoveredBy(other);
-    if (gain > 0 || (gain === 0 && other.row.reject !== undefined)) best = other;
-  }
-  return best?.row;
+  return otherMatches(query, written, global, dialing).reduce(betterOf, best)?.row;
+}
+
+function mayBlock({ blockedAt, table }: TableQuery): boolean {
+  return table?.rejects === true || blockedAt !== undefined;
+}
+
+function betterOf(best: Match | undefined, other: Match): Match | undefined {
+  const gain = uncoveredBy(best) - uncoveredBy(other);
+  return gain > 0 || (gain === 0 && other.row.reject !== undefined) ? other : best;
+}
+
+/** The row that rejects the number behind a feature code or a carrier selection. */
+function blockBehindCode(
+  query: TableQuery,
+  { isLocal, written }: ReadNumber,
+  dialing: Dialing | undefined,
+): NumberRow | undefined {
+  const [behind, e164] = behindFeatureCode(written, dialing);
+  const row = behind === undefined ? undefined : rowFor(query, { written: behind, e164, isLocal }, dialing);
+  return row?.reject === undefined ? undefined : row;
 }
 
 /** Whether the row for the global form of a number with a `phone-context` covers more of it than that for the local form. */
@@ -65,16 +78,18 @@ function globalIn(query: TableQuery, number: ReadNumber): string | undefined {
 /** The rows that match other spellings of a number and hold in them: those that reject, and those in national form. */
 function otherMatches(
   query: TableQuery,
-  written: string,
+  user: string,
   global: string | undefined,
   dialing: Dialing | undefined,
 ): Match[] {
+  if (!mayBlock(query) && !(dialing && query.table?.hasNationalRows)) return [];
+  const written = dialledIn(user);
   const international = isInternational(query);
   const globals = globalSpellings([global ?? written], dialing);
-  const ofGlobals = globals.flatMap(({ fixed, user }) => {
-    const match = matchOf(query, user, { international: international !== false });
+  const ofGlobals = globals.flatMap((spelling) => {
+    const match = matchOf(query, spelling.user, { international: international !== false });
     // In an international table, no row stands for an outside line.
-    return match && rejectsBy(match.row, international === true ? 0 : fixed) ? match : [];
+    return match && rejectsBy(match.row, international === true ? 0 : spelling.fixed) ? match : [];
   });
   const nationals = [
     { user: written, fixed: 0 },

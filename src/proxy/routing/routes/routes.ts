@@ -315,25 +315,28 @@ export class RouteTable {
   }
 
   #firstFor(routed: RoutedRequest): Route | RouteAnswer | undefined {
-    const { dialing, emergency, listener } = routed;
     let withoutTable: Route | RouteAnswer | undefined;
-    for (const position of this.#matcher.positionsFor(routed, listener)) {
+    for (const position of this.#matcher.positionsFor(routed, routed.listener)) {
       const route = this.#routes[position];
       if (!route || routed.oversized !== '') break;
-      const { origin } = route;
-      const config = asJudged(origin.config, routed, (called) =>
-        [...this.#matcher.positionsFor(routed.calling(called), listener)].includes(position),
-      );
-      const isPlain =
-        config === origin.config && !this.#bindsRules && !(dialing ?? emergency) && !route.needsRequest;
-      const found = isPlain
-        ? (route.outcome ??= this.#outcomeOf(origin))(routed)
-        : this.#outcomeOf({ ...origin, config, request: routed })(routed);
-      if (emergency !== undefined && lacksTable(config)) withoutTable ??= found;
+      const found = this.#outcomeFor(route, routed);
+      if (routed.emergency !== undefined && lacksTable(route.origin.config)) withoutTable ??= found;
       else if (found) return this.#unlessForAccount(routed, position, found);
     }
     if (routed.oversized !== '') return tooLong(routed.oversized);
     return withoutTable ?? this.#unlessForAccount(routed, Infinity);
+  }
+
+  #outcomeFor(route: CompiledRoute, routed: RoutedRequest): ReturnType<Outcome> {
+    const { needsRequest, origin } = route;
+    const { dialing, emergency, listener } = routed;
+    const config = asJudged(origin.config, routed, (called) =>
+      [...this.#matcher.positionsFor(routed.calling(called), listener)].includes(origin.position),
+    );
+    const isPlain = config === origin.config && !this.#bindsRules && !(dialing ?? emergency) && !needsRequest;
+    return isPlain
+      ? (route.outcome ??= this.#outcomeOf(origin))(routed)
+      : this.#outcomeOf({ ...origin, config, request: routed })(routed);
   }
 
   /** Whether the routes of a listener block any number. */

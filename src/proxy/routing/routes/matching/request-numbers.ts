@@ -15,8 +15,8 @@ import { flat, H, parseUri, uriOf, type SipMessage, type SipUri } from '../../..
 /** The most characters of a user part that the record of a call keeps. */
 const MAX_USER = 64;
 
-/** A URI whose user has too many digits or characters for an emergency number, which spares most calls the question. */
-const LONG_USER = /^(?:sips?|tel):(?:\+?\d{9}|[^@;]{32})/;
+/** An emergency number ends within so many characters of its URI, also with escapes. */
+const MAX_EMERGENCY_END = 36;
 
 const HEADERS = {
   AssertedIdentity: H.PAssertedIdentity,
@@ -60,7 +60,7 @@ export function emergencyIn(
   { requestUri, target }: Pick<SipMessage, 'requestUri' | 'target'>,
   dialing: Dialing | undefined,
 ): string | undefined {
-  if (LONG_USER.test(requestUri)) return undefined;
+  if (requestUri.indexOf('@') > MAX_EMERGENCY_END && !requestUri.includes(';')) return undefined;
   const user = target ? numberIn(target) : requestUri.toLowerCase().replace(/^urn:/, '');
   if (user === undefined || !isEmergencyNumber(user, dialing)) return undefined;
   return target && globalNumberIn(target) !== undefined ? undefined : user;

@@ -71,7 +71,7 @@ test.each<[string, object[], string, object?, object?]>([
   ['the rejection of a hook', [{ ...TO_CARRIER, hook: HOOK }], '603', {}, { reject: { status: 603 } }],
   ['the lack of a route', [{ match: { requestUri: '+*' }, ...TO_CARRIER }], '404'],
   ['the sources of its listener', [TO_CARRIER], '403', { listener: { sources: ['192.0.2.250'] } }],
-])('an emergency call is stopped by %s', async (_, routes, status, plan = {}, answer = {}) => {
+])('an emergency call is stopped by %s', async (_, routes, status, ...[plan = {}, answer = {}]) => {
   const pod = called((await loadedPlan(routes, plan)).config, inviteTo('112'), answer);
   expect([atCarrier(pod), pod.finalStatuses]).toEqual([undefined, [status]]);
 });
