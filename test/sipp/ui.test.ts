@@ -119,6 +119,14 @@ const chromium = findChromium();
     expect(await page.evaluate('window.lastRow')).toMatch(/\+442079460123[^]*callees[^]*caller hung up/);
   });
 
+  test('counts no calls when all pods are down', async () => {
+    const { page } = ui;
+    await Promise.all([1, 2].map((index) => fleet.pod(index).kill()));
+    await page.getByText('0 of 3 pods answer · calls unknown').waitFor();
+    await page.getByRole('status').getByText('No pod has answered').waitFor();
+    expect(await page.locator('.badge:is(.good, .open)').count()).toBe(0);
+  });
+
   test('says that it is out of date when the command has ended', async () => {
     expect(await ui.interrupt()).toBe(0);
     expect(await ui.page.getByRole('alert').innerText()).toContain('"rehome ui" does not answer');

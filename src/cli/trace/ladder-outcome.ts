@@ -29,7 +29,7 @@ type Told = Pick<LadderOutcome, 'state' | 'text'>;
 const UNKNOWN: Finding = {
   level: 'doubt',
   brief: '',
-  text: 'no pod that could be asked has the call or its CDR',
+  text: 'no pod that could be asked lists the call or has its CDR',
 };
 
 /** Finds the last line of a ladder: the judgement of its call, with the details that only messages have. */
@@ -56,7 +56,7 @@ export class Outcome {
   of(method: string): LadderOutcome {
     const { cdr, dialog } = this.#story;
     const told = dialog ? this.#ofLiveCall(dialog) : this.#find(method);
-    const isAnswered = method === 'INVITE' && this.status >= 200 && this.status < 300;
+    const isAnswered = method === 'INVITE' && this.#isAccepted;
     const ack = isAnswered ? ackProblem(this.#story, this.#columns, this.#isComplete) : undefined;
     const { findings, verdict } =
       (dialog && judgeLive(dialog)) ?? (cdr && judgeEnded(cdr)) ?? this.#judgeMessages(method, told, ack);
@@ -73,14 +73,16 @@ export class Outcome {
     };
   }
 
+  get #isAccepted(): boolean {
+    return this.status >= 200 && this.status < 300;
+  }
+
   /** The judgement of what is no live call and has no CDR, such as a registration, or a call whose CDR was lost with its pod. */
   #judgeMessages(method: string, { state }: Told, ack: string | undefined): Omit<Judgement, 'summary'> {
     const diagnosis = (method === 'INVITE' ? this.#diagnosis() : undefined) ?? 'normal';
-    const isLost =
-      method === 'INVITE' && state === 'open' && this.status > 0 && !this.#attempt.decision('live');
     const findings = [
       ...(ack === undefined ? [] : [ackFault('', ack)]),
-      ...(isLost ? [UNKNOWN] : []),
+      ...(method === 'INVITE' && this.#isAccepted ? [UNKNOWN] : []),
       ...mediaHints(this.#story, this.#columns),
       ...diagnosisFindings(diagnosis, '', this.status >= 300),
     ];
@@ -132,7 +134,7 @@ export class Outcome {
       return { state: live ? 'open' : 'ended', text: `the ${this.#columns.sideOf(bye)} has sent a BYE` };
     return {
       state: 'open',
-      text: live ? `the call was answered, and is on ${live.pod}` : 'the call was answered',
+      text: 'the call was answered',
     };
   }
 

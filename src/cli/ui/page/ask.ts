@@ -12,8 +12,25 @@ export async function ask<T>(path: string, signal: AbortSignal | null = null): P
 /** The pause between two questions about calls, in ms. It is longer after a slow answer, so that a busy pod gets a rest. */
 const SEARCH_PAUSE_MS = { least: 2000, most: 10_000 };
 
-export function pause(ms: number): Promise<void> {
-  return new Promise((resolve) => setTimeout(resolve, ms));
+/** Resolves after a time, or as soon as `early` is aborted. */
+export function pause(ms: number, early?: AbortSignal): Promise<void> {
+  return new Promise((resolve) => {
+    const end = (): void => {
+      early?.removeEventListener('abort', end);
+      resolve();
+    };
+    setTimeout(end, early?.aborted ? 0 : ms);
+    early?.addEventListener('abort', end);
+  });
+}
+
+/** Ends the pauses of all repeated questions. */
+let hurry = new AbortController();
+
+/** Repeats all questions at once, because their answers are known to have changed. */
+export function askAgain(): void {
+  hurry.abort();
+  hurry = new AbortController();
 }
 
 type Work = (signal: AbortSignal) => Promise<void>;
@@ -23,9 +40,9 @@ export function repeat(work: Work, pauseAfter: (tookMs: number) => number): () =
   const ending = new AbortController();
   const run = async (): Promise<void> => {
     while (!ending.signal.aborted) {
-      const beganMs = performance.now();
+      const [beganMs, { signal: early }] = [performance.now(), hurry];
       await work(ending.signal);
-      await pause(pauseAfter(performance.now() - beganMs));
+      await pause(pauseAfter(performance.now() - beganMs), early);
     }
   };
   void run();

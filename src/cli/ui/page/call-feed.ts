@@ -7,9 +7,11 @@ const KEPT_ROWS = 2 * ROWS_PER_PAGE;
 export interface CallFeed extends Omit<CallList, 'answered'> {
   /** When each pod has last answered. */
   readonly known: ReadonlyMap<string, number>;
+  /** Whether no pod has answered the last question. */
+  readonly isBlind: boolean;
 }
 
-export const NEW_FEED: CallFeed = { rows: [], failures: [], atMs: 0, known: new Map() };
+export const NEW_FEED: CallFeed = { rows: [], failures: [], atMs: 0, known: new Map(), isBlind: false };
 
 /** The row after which a further page begins. */
 export type Edge = Pick<CallRow, 'id' | 'startMs'>;
@@ -45,6 +47,7 @@ export function withNews(feed: CallFeed, { answered, ...news }: CallList, edge?:
   return {
     ...news,
     rows,
+    isBlind: answered.length === 0,
     known: new Map([...feed.known, ...answered.map((pod) => [pod, news.atMs] as const)]),
   };
 }

@@ -55,8 +55,9 @@ export function CallsPanel(): ComponentChild {
   ];
 }
 
-function summaryOf({ atMs, failures, hasWaiting, problem, rows }: LiveList, page: number): string {
+function summaryOf({ atMs, failures, hasWaiting, isBlind, problem, rows }: LiveList, page: number): string {
   if (atMs === 0) return problem === '' ? 'Asking the pods…' : '';
+  if (isBlind) return `No pod has answered at ${timeOfDay(atMs)}, so calls may be missing.`;
   const results = page > 1 || rows.length > ROWS_PER_PAGE ? `Page ${page}` : counted(rows.length, 'result');
   const missing = failures.length > 0 ? ', without some pods' : '';
   return hasWaiting

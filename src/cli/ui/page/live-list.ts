@@ -8,14 +8,14 @@ import { isListInUse } from './results-view.ts';
 import { reasonOf } from './wording.ts';
 
 /** The rows of a page, and one more if there is another page. */
-export interface LiveList extends Omit<CallList, 'answered'> {
+export interface LiveList extends Omit<CallFeed, 'known'> {
   /** Whether newer rows are held back, because the user points at the list or moves through it. */
   readonly hasWaiting: boolean;
   /** Why the last question has failed; empty if it has not. */
   readonly problem: string;
 }
 
-const NOTHING: LiveList = { rows: [], failures: [], atMs: 0, hasWaiting: false, problem: '' };
+const NOTHING: LiveList = { ...NEW_FEED, hasWaiting: false, problem: '' };
 
 /** Follows the calls of a place, anew in each `round`. */
 export function useLiveList(place: Place, round: number): LiveList {

@@ -1,7 +1,7 @@
 import { h, render, type ComponentChild } from 'preact';
 import { useLayoutEffect, useState } from 'preact/hooks';
 import type { ClusterView } from '../answers.ts';
-import { ask, repeat } from './ask.ts';
+import { ask, askAgain, repeat } from './ask.ts';
 import { CallsPanel } from './calls-panel.ts';
 import { ClusterPanel } from './cluster-panel.ts';
 import { headlineOf, type Headline } from './headline.ts';
@@ -27,6 +27,8 @@ function Page(): ComponentChild {
   };
   // A hidden page goes on, so that its tab shows an outage, and its changes have their true times.
   useLayoutEffect(() => repeat(look, () => LOOK_PAUSE_MS), []);
+  // After a change of pods or shards, the list and the ladder must not wait for their next turn.
+  useLayoutEffect(askAgain, [history?.changes[0]]);
   const view = failure === '' ? history?.view : undefined;
   const problem = view?.problem ?? failure;
   const isLive = problem === '';

@@ -83,6 +83,21 @@ test('an open ladder keeps its last line when the pod with the CDR has died', as
   expect((await ladderOf([dead], 'one', { memory })).outcome).toEqual(before.outcome);
 });
 
+test('an answered call that no pod lists, and that has no CDR, is as doubtful in its ladder as in its row', async () => {
+  const phones = new TracedPhones();
+  const { invite } = phones.talk();
+  phones.calleeSends('BYE', 1, invite);
+  phones.callerAnswers(phones.atCaller('BYE'), 200);
+  const { name, read } = sourceOf(phones.pod);
+  const pods = [{ name, read: (path) => read(path.includes('cdrs') ? `${path}&shard=none` : path) }];
+  const [row] = (await listCalls(pods, new URLSearchParams({ status: '200' }))).rows;
+  const { outcome } = await ladderOf(pods, row.callId);
+  expect([row.result, row.tone, toneOf(outcome)]).toEqual(['INVITE · 200 · state unknown', 'warn', 'warn']);
+  expect(outcome.text).toMatch(
+    /^The callee hung up .*; no pod that could be asked lists the call or has its CDR/,
+  );
+});
+
 test('a ladder masks the credentials that a pod of the last release has left', async () => {
   const phones = new TracedPhones();
   call(phones, 'one', 486, 'X-Access-Code: 31415926');

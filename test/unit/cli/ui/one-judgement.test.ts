@@ -38,7 +38,7 @@ async function agreed({ calls }: WatchedWorld, callId: string) {
     .map((pod) => sourceOf(calls.proxy(pod).pod));
   const [row] = newestFirst((await listCalls(pods, new URLSearchParams({ party: callId }))).rows);
   const [ladder] = (await findLadders(pods, new URLSearchParams({ callId }))).ladders;
-  if (!row) return { line: ladder?.outcome.text };
+  if (!row) return expect(ladder && toneOf(ladder.outcome)).not.toBe('open');
   const { outcome } = ladder;
   expect([toneOf(outcome), outcome.text]).toEqual([row.tone, outcome.text]);
 
