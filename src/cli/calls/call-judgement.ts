@@ -151,14 +151,15 @@ function moveOf(
   owner: string,
 ): [level: Finding['level'], brief: string, text: string] | undefined {
   const behind = `has not followed to ${podNameOf(owner)}`;
+  const tries = attempts === 1 ? '1 try' : `${attempts} tries`;
   if (leftAlone)
     return ['doubt', 'left alone', 'is left alone, because another site may still carry the call'];
   if (awaitedSeconds !== undefined)
     return ['fault', 'unreachable', `has not reconnected for ${awaitedSeconds} s`];
   if (rehomeResult === 'refused')
-    return ['fault', 'has not followed', `${behind}: it has refused with ${status} (${attempts} tries)`];
+    return ['fault', 'has not followed', `${behind}: it has refused with ${status} (${tries})`];
   if (rehomeResult === 'unreached')
-    return ['fault', 'unreachable', `${behind}: it does not answer (${attempts} tries)`];
+    return ['fault', 'unreachable', `${behind}: it does not answer (${tries})`];
   if (rehoming) return ['doubt', 'has not followed yet', `${behind} yet`];
   return [owner, ''].includes(home.pod)
     ? undefined

@@ -131,6 +131,16 @@ test('a search does not read the messages of the calls that it lists anyway', as
   expect(asked.filter((path) => path.includes('events'))).toEqual([]);
 });
 
+test('the ladders of the newest calls are judged with one question for live calls, and one for CDRs', async () => {
+  const phones = new TracedPhones();
+  for (let index = 0; index < 10; index++) call(phones, `call-${index}`, index % 2 === 0 ? 486 : 180);
+  const asked: string[] = [];
+  const pods = [sourceOf(phones.pod, asked)];
+  const { ladders } = await findLadders(pods, new URLSearchParams());
+  expect(asked.filter((path) => !path.includes('trace'))).toHaveLength(2);
+  for (const { callId, outcome } of ladders) expect(outcome).toEqual((await ladderOf(pods, callId)).outcome);
+});
+
 test('a pod that has missed a question is asked for all news since its last answer', () => {
   const news = { rows: [], failures: [] };
   const first = withNews(NEW_FEED, { ...news, atMs: 1000, answered: ['a', 'b'] });
