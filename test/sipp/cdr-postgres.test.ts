@@ -256,6 +256,17 @@ test('a table without the indexes takes CDRs from a user who does not own it, al
   await expectIndexedSearch();
 });
 
+test('a trigger that misses another table is reported, and no index is created on the table in use', async () => {
+  await send([{}]);
+  await database.query(`DROP INDEX by_time_cdrs, by_number_cdrs;
+    CREATE FUNCTION bill() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN DELETE FROM bills; RETURN NEW; END';
+    CREATE TRIGGER bill BEFORE INSERT ON cdrs FOR EACH ROW EXECUTE FUNCTION bill()`);
+  expect((await send([{ cdr: 'b' }]))?.error).toContain('relation "bills" does not exist');
+  expect(await database.query("SELECT indexname FROM pg_indexes WHERE tablename = 'cdrs'")).toEqual([
+    { indexname: 'cdrs_pkey' },
+  ]);
+});
+
 test('a table that is partitioned by month keeps one row for each CDR, with the highest revision', async () => {
   await send([]);
   await database.query(/^```sql\n(CREATE TABLE monthly[^`]*)/m.exec(readFile('docs/configure/cdrs.md'))[1]);

@@ -88,6 +88,11 @@ function characterOf(code: string): string {
   return /^(0000|d[89a-f])/.test(code) ? '\ufffd' : String.fromCharCode(parseInt(code, 16));
 }
 
+/** The query that gives `t` if the table is missing. */
+export function absenceQuery(table: string): { text: string; values: string[] } {
+  return { text: 'SELECT to_regclass($1) IS NULL', values: [quoted(table)] };
+}
+
 function quoted(table: string): string {
   return `"${table.replace('.', '"."')}"`;
 }

@@ -2,7 +2,13 @@ import type { HostNames } from '../../runtime/address-lookup.ts';
 import { failureText } from '../../runtime/failure-text.ts';
 import type { PostgresSettings } from '../../schema/config/cdr-settings.ts';
 import type { CdrReceiver, DeliveryFailure } from './cdr-delivery.ts';
-import { keylessStatements, batchParameter, createStatements, upsertStatement } from './cdr-table.ts';
+import {
+  absenceQuery,
+  keylessStatements,
+  batchParameter,
+  createStatements,
+  upsertStatement,
+} from './cdr-table.ts';
 import { Connector } from './postgres/connector.ts';
 import { isOutdated, readDatabase, type Database } from './postgres/database.ts';
 import { inEncodingOf } from './postgres/encoding.ts';
@@ -105,14 +111,19 @@ export class PostgresReceiver implements CdrReceiver {
         return;
       }
       if (codeOf(error) !== UNDEFINED_TABLE) throw error;
-      const create = createStatements(table);
-      // Pods that create the table at the same time would collide.
-      await session.run(LOCK, ...create.map((text) => ({ text }))).catch((cause: unknown) => {
-        throw new Error(`${failureText(cause)}, so run this: ${create.join('; ')}`);
-      });
+      // A trigger that misses another table raises the same error. Creating an index would then lock the table in use.
+      if ((await session.run(absenceQuery(table))) === 't') await createTable(session, table);
       await session.run(upsert);
     }
   }
+}
+
+async function createTable(session: Session, table: string): Promise<void> {
+  const create = createStatements(table);
+  // Pods that create the table at the same time would collide.
+  await session.run(LOCK, ...create.map((text) => ({ text }))).catch((cause: unknown) => {
+    throw new Error(`${failureText(cause)}, so run this: ${create.join('; ')}`);
+  });
 }
 
 function errorText(error: unknown): string {
