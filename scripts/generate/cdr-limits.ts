@@ -7,7 +7,7 @@ export const CDR_LIMITS = [
   },
   {
     what: 'milliseconds until the receiver confirms a batch',
-    constant: ['proxy/cdr/cdr-delivery.ts', 'TIMEOUT_MS'],
+    constant: ['proxy/cdr/cdr-delivery.ts', 'DELIVERY_TIMEOUT_MS'],
     beyond: 'The batch is sent again.',
   },
   {

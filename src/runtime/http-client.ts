@@ -1,19 +1,31 @@
 import http, { type ClientRequest, type IncomingHttpHeaders } from 'node:http';
 import https, { type AgentOptions, type RequestOptions } from 'node:https';
-import net, { type Socket } from 'node:net';
-import tls, { type ConnectionOptions } from 'node:tls';
+import net, { type Socket, type TcpNetConnectOpts } from 'node:net';
+import tls from 'node:tls';
 import { urlToHttpOptions } from 'node:url';
+import { BoundedMap } from '../common/bounded-map.ts';
+import { sortedBy } from '../common/order.ts';
+import { lookupWith, SYSTEM_NAMES, type FindAddresses } from './address-lookup.ts';
 import { CLOSED_BY_PEER } from './closed-by-peer.ts';
+import { trusting } from './trusted-authorities.ts';
 import { VERSION } from './version.ts';
 
 /** The usual limit on all that a server sends for one request, with headers, trailers and the framing of chunks. */
 const MAX_RESPONSE_BYTES = 128 * 1024;
 const MAX_INTERIM_RESPONSES = 8;
+const MAX_SILENT_ADDRESSES = 256;
 
-export interface HttpRequest extends Pick<RequestOptions, 'method' | 'signal'> {
+/** How a connection is opened. */
+export interface ConnectionTerms {
+  /** The CA certificates, as PEM. */
+  readonly ca?: string | undefined;
+  /** How long the caller waits for the whole exchange. The caller enforces that itself. */
+  readonly timeoutMs?: number | undefined;
+}
+
+export interface HttpRequest extends ConnectionTerms, Pick<RequestOptions, 'method' | 'signal'> {
   readonly body?: string | Buffer | undefined;
   readonly headers?: Readonly<Record<string, string>>;
-  readonly ca?: string | undefined;
   /** A bearer token. */
   readonly token?: string | undefined;
   /** Gives the Authorization header, if that covers the TLS connection. It is called after the handshake. */
@@ -36,19 +48,24 @@ export class ExcessError extends Error {}
 
 /** The client for hooks, CDR receivers and the control API. It reuses connections, bounds responses, and follows no redirects. */
 export class HttpClient {
-  readonly #options: AgentOptions;
+  readonly #lookup: net.LookupFunction;
+  /** The addresses that have let an attempt time out, each with the number of that attempt. They are tried last. */
+  readonly #silent = new BoundedMap<string, number>({ count: MAX_SILENT_ADDRESSES });
+  #timeouts = 0;
   readonly #agents: { plain: http.Agent; secure: https.Agent };
 
   /** `options` apply to each connection. Their `timeout` closes an idle one. */
-  constructor(options: AgentOptions) {
-    this.#options = options;
+  constructor(options: AgentOptions, find: FindAddresses = SYSTEM_NAMES.find) {
+    this.#lookup = lookupWith(async (host) =>
+      sortedBy(await find(host), (address) => [this.#silent.get(address) ?? 0]),
+    );
     const kept = { ...options, keepAlive: true };
     this.#agents = { plain: new http.Agent(kept), secure: new https.Agent(kept) };
   }
 
   /** Sends a request, and calls `done` once. Returns a function that aborts the request. */
   send(url: string, given: HttpRequest, done: (outcome: HttpOutcome) => void): () => void {
-    const { body, ca, headers, maxBytes = MAX_RESPONSE_BYTES, method, sign, signal, token } = given;
+    const { body, headers, maxBytes = MAX_RESPONSE_BYTES, method, sign, signal, token } = given;
     const [protocol, pool] = url.startsWith('https:')
       ? [https, this.#agents.secure]
       : [http, this.#agents.plain];
@@ -63,7 +80,8 @@ export class HttpClient {
       done({ ...head, body: Buffer.concat(chunks), error });
     };
     const attempt = (agent: http.Agent | false): void => {
-      request = protocol.request(url, { agent, ca, headers, lookup: this.#options.lookup, method, signal });
+      request = protocol.request(url, { ...this.#connectionOptions(given), agent, headers, method, signal });
+      if (!request.reusedSocket) request.once('socket', (socket) => this.#watch(socket));
       request.setHeader('user-agent', `rehome/${VERSION}`);
       if (token !== undefined) request.setHeader('authorization', `Bearer ${token}`);
       request.on('response', (response) => {
@@ -92,24 +110,46 @@ export class HttpClient {
     };
   }
 
-  /** Connects to the server of a URL without sending a request: over TLS with `secure`, and otherwise over TCP alone. */
-  connect(url: string, secure?: ConnectionOptions): Socket {
+  /** Connects to the server of a URL without sending a request: over TLS with `isSecure`, and otherwise over TCP alone. */
+  connect(url: string, terms: ConnectionTerms, isSecure = false): Socket {
     const { hostname, port, protocol } = urlToHttpOptions(new URL(url));
     const host = hostname ?? '';
     const to = {
       host,
       port: Number(port ?? (protocol === 'https:' ? 443 : 80)),
-      lookup: this.#options.lookup,
+      ...this.#connectionOptions(terms),
     };
-    return secure
-      ? tls.connect({ ...to, ...secure, servername: net.isIP(host) ? '' : host })
-      : net.connect(to);
+    return this.#watch(
+      isSecure ? tls.connect({ ...to, servername: net.isIP(host) ? '' : host }) : net.connect(to),
+    );
   }
 
   /** Closes all connections; their requests end with an error. */
   close(): void {
     this.#agents.plain.destroy();
     this.#agents.secure.destroy();
+  }
+
+  /**
+   * Node abandons each address of a name but the last after 250 ms, which a far server cannot meet. Here an address gets
+   * half of the time: a server that takes longer to connect has no time left to answer.
+   */
+  #connectionOptions({
+    ca,
+    timeoutMs,
+  }: ConnectionTerms): Pick<TcpNetConnectOpts, 'autoSelectFamilyAttemptTimeout' | 'lookup'> &
+    tls.SecureContextOptions {
+    return {
+      ...trusting(ca),
+      lookup: this.#lookup,
+      ...(timeoutMs !== undefined && { autoSelectFamilyAttemptTimeout: Math.ceil(timeoutMs / 2) }),
+    };
+  }
+
+  #watch(socket: Socket): Socket {
+    return socket.on('connectionAttemptTimeout', (address) => {
+      this.#silent.set(address, ++this.#timeouts);
+    });
   }
 }
 

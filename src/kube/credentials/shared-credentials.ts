@@ -1,6 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { HttpMethod, KubeConfig, RequestContext } from '@kubernetes/client-node';
+import { HttpMethod, KubeConfig, RequestContext, type DispatcherOptions } from '@kubernetes/client-node';
 import { Agent, interceptors, type Dispatcher } from 'undici';
+import { trusting } from '../../runtime/trusted-authorities.ts';
 
 /** Interval at which files are read and expired tokens are replaced. */
 const RENEWAL_MS = 60_000;
@@ -13,11 +14,34 @@ interface Applied {
   dispatcher: Dispatcher;
 }
 
+/** A kubeconfig that trusts each certificate of its CA file. A new one has cached neither the token of a file nor that of a plugin. */
+class TrustingKubeConfig extends KubeConfig {
+  constructor(source: KubeConfig) {
+    super();
+    this.loadFromOptions(source);
+  }
+
+  override createDispatcherOptions(
+    ...given: Parameters<KubeConfig['createDispatcherOptions']>
+  ): DispatcherOptions {
+    const options = super.createDispatcherOptions(...given);
+    const trust = trusting(given[1].ca);
+    if (options.type === 'agent') return { ...options, connect: { ...options.connect, ...trust } };
+    return options.type === 'none'
+      ? options
+      : { ...options, requestTls: { ...options.requestTls, ...trust } };
+  }
+}
+
 /**
  * A kubeconfig whose requests share their credentials and connections for a minute. The library alone would open a
  * connection for each request, and would run a credential plugin for each of several concurrent requests.
+ *
+ * The library sends with `fetch`, which refuses ports such as 6666 (Fetch Standard, "Port blocking"). So it is given the
+ * server without its port, and the dispatcher puts the port back.
  */
 export class SharedCredentials extends KubeConfig {
+  readonly #server: URL;
   #source: KubeConfig;
   #applied: Promise<Applied> | undefined;
   #appliedAtMs = 0;
@@ -26,7 +50,9 @@ export class SharedCredentials extends KubeConfig {
   constructor(source: KubeConfig) {
     super();
     this.loadFromOptions(source);
-    this.#source = source;
+    this.clusters = source.clusters.map((cluster) => ({ ...cluster, server: withoutPort(cluster.server) }));
+    this.#server = new URL(source.getCurrentCluster()?.server ?? '');
+    this.#source = new TrustingKubeConfig(source);
   }
 
   /** Counts the calls of `renew` that had an effect. */
@@ -44,7 +70,13 @@ export class SharedCredentials extends KubeConfig {
     for (const [name, value] of Object.entries(headers)) request.setHeaderParam(name, value);
     // The library's watch reports only the status code of a refusal. The interceptor adds the message and Retry-After.
     const isWatch = new URL(request.getUrl()).searchParams.has('watch');
-    request.setDispatcher(dispatcher.compose(overHttp1, ...(isWatch ? [interceptors.responseError()] : [])));
+    request.setDispatcher(
+      dispatcher.compose(
+        overHttp1,
+        withPortOf(this.#server),
+        ...(isWatch ? [interceptors.responseError()] : []),
+      ),
+    );
   }
 
   /** Discards the credentials of a generation, which the server has rejected. Newer ones stay. */
@@ -52,9 +84,7 @@ export class SharedCredentials extends KubeConfig {
     if (generation !== this.#generation) return;
     this.#generation++;
     this.#applied = undefined;
-    // A new KubeConfig has cached neither the token of a file nor that of a plugin.
-    this.#source = new KubeConfig();
-    this.#source.loadFromOptions(this);
+    this.#source = new TrustingKubeConfig(this.#source);
   }
 
   /** Closes the current connections; their pending requests fail. */
@@ -81,6 +111,16 @@ export class SharedCredentials extends KubeConfig {
 /** Over HTTP/1.1, a request that times out takes its connection with it. Over HTTP/2, all requests would stay on a dead one. */
 const overHttp1: Dispatcher.DispatcherComposeInterceptor = (dispatch) => (options, handler) =>
   dispatch({ ...options, allowH2: false } as Dispatcher.DispatchOptions, handler);
+
+function withoutPort(server: string): string {
+  return Object.assign(new URL(server), { port: '' }).href.replace(/\/$/, '');
+}
+
+function withPortOf({ origin }: URL): Dispatcher.DispatcherComposeInterceptor {
+  const portless = withoutPort(origin);
+  return (dispatch) => (options, handler) =>
+    dispatch(String(options.origin) === portless ? { ...options, origin } : options, handler);
+}
 
 async function timeout(): Promise<never> {
   await sleep(TIMEOUT_MS, undefined, { ref: false });

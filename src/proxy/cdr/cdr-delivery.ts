@@ -14,7 +14,8 @@ import { countOf, DroppedCdrs } from './dropped-cdrs.ts';
  * How long CDRs are collected before they are sent as a batch, in ms. A request costs as much CPU time as a few calls.
  */
 const ROUND_MS = 1_000;
-const TIMEOUT_MS = 15_000;
+/** How long a receiver has for one batch, in ms. */
+export const DELIVERY_TIMEOUT_MS = 15_000;
 const MAX_RETRY_MS = 5_000;
 const MAX_RETRY_AFTER_MS = 60_000;
 /**
@@ -207,7 +208,7 @@ export class CdrDelivery<Cdr extends DeliveredCdr> {
       wheel.clear(timer);
       use(failure);
     };
-    const timer = wheel.set(TIMEOUT_MS, () => {
+    const timer = wheel.set(DELIVERY_TIMEOUT_MS, () => {
       receiver.close();
       done({ error: 'no answer in time' });
     });
@@ -258,7 +259,7 @@ export class CdrDelivery<Cdr extends DeliveredCdr> {
   #noteRefusal({ cdrs }: Batch<Cdr>, error: string, waitMs: number): void {
     const { limitReports, runtime } = this.#parts;
     this.#refusal = error;
-    const longestMs = REFUSED_WAIT_FACTOR * TIMEOUT_MS;
+    const longestMs = REFUSED_WAIT_FACTOR * DELIVERY_TIMEOUT_MS;
     this.#refusedAtMs = runtime.monotonicMs() + Math.max(MAX_RETRY_MS, Math.min(waitMs, longestMs));
     runtime.metrics.cdrDeliveries.inc({ result: 'refused' }, cdrs.length);
     limitReports.logRarely('cdr_refused', (count) => {

@@ -1,13 +1,13 @@
 import { once } from 'node:events';
 import type { Socket } from 'node:net';
 import { urlToHttpOptions } from 'node:url';
-import { lookupWith, type HostNames } from '../../runtime/address-lookup.ts';
+import type { HostNames } from '../../runtime/address-lookup.ts';
 import { HttpClient, type HttpOutcome } from '../../runtime/http-client.ts';
 import { FileError } from '../../runtime/text-file.ts';
 import type { HttpReceiverSettings } from '../../schema/config/cdr-settings.ts';
 import { connectionErrorText } from '../transport/handshake-errors.ts';
 import { readAuthorities, readToken } from '../transport/service-files.ts';
-import type { CdrReceiver, DeliveryFailure } from './cdr-delivery.ts';
+import { DELIVERY_TIMEOUT_MS, type CdrReceiver, type DeliveryFailure } from './cdr-delivery.ts';
 
 /** The status codes that blame the body. */
 const REFUSALS: ReadonlySet<number> = new Set([400, 409, 413, 422]);
@@ -23,7 +23,7 @@ export class HttpReceiver implements CdrReceiver {
 
   constructor(settings: HttpReceiverSettings, names: HostNames) {
     names.keep([urlToHttpOptions(new URL(settings.url)).hostname ?? '']);
-    this.#client = new HttpClient({ lookup: lookupWith(names.find), timeout: IDLE_MS });
+    this.#client = new HttpClient({ timeout: IDLE_MS }, names.find);
     this.#settings = settings;
   }
 
@@ -49,13 +49,23 @@ export class HttpReceiver implements CdrReceiver {
     const { url } = this.#settings;
     const { ca } = this.#readFiles();
     const isSecure = url.startsWith('https:');
-    const socket = (this.#checking = this.#client.connect(url, isSecure ? { ca } : undefined));
+    const socket = (this.#checking = this.#client.connect(
+      url,
+      { ca, timeoutMs: DELIVERY_TIMEOUT_MS },
+      isSecure,
+    ));
     await once(socket, isSecure ? 'secureConnect' : 'connect');
     socket.destroy();
   }
 
   async #post(body: string): Promise<DeliveryFailure | undefined> {
-    const request = { method: 'POST', headers: HEADERS, body, ...this.#readFiles() };
+    const request = {
+      method: 'POST',
+      headers: HEADERS,
+      body,
+      timeoutMs: DELIVERY_TIMEOUT_MS,
+      ...this.#readFiles(),
+    };
     const outcome = await new Promise<HttpOutcome>((resolve) =>
       this.#client.send(this.#settings.url, request, resolve),
     );

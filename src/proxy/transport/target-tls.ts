@@ -11,6 +11,7 @@ import {
 import { isIP } from 'node:net';
 import { X509Certificate } from 'node:crypto';
 import { isDeepStrictEqual } from 'node:util';
+import { trusting } from '../../runtime/trusted-authorities.ts';
 import type { TargetConfig } from '../../schema/config/proxy-config.ts';
 import type { Runtime } from '../base/runtime.ts';
 import type { CertificateAndKey } from './certificate-directory.ts';
@@ -54,7 +55,7 @@ class TargetCertificates {
     const { cert, key } = this.#identity?.value ?? {};
     return {
       // An empty list trusts no server: the system's CAs must not stand in for a CA file that cannot be read.
-      ...(this.#authorities && { ca: this.#authorities.value ?? [] }),
+      ...(this.#authorities && trusting(this.#authorities.value ?? [])),
       ...(cert !== undefined && { cert, key }),
     };
   }

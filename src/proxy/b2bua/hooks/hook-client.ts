@@ -1,8 +1,8 @@
-import { lookupWith, type FindAddresses } from '../../../runtime/address-lookup.ts';
+import type { FindAddresses } from '../../../runtime/address-lookup.ts';
 import { ExcessError, HttpClient, type HttpOutcome } from '../../../runtime/http-client.ts';
 import { FileError } from '../../../runtime/text-file.ts';
 import { MAX_ANSWER_BYTES } from '../../../schema/routing/hook-messages.ts';
-import type { HookSettings } from '../../../schema/config/proxy-config.ts';
+import { hookTerms, type HookSettings } from '../../../schema/config/proxy-config.ts';
 import type { StopChoice } from '../../routing/routes/target-chooser.ts';
 import { connectionErrorText } from '../../transport/handshake-errors.ts';
 import { HookFiles, readAuthorities, readToken } from '../../transport/service-files.ts';
@@ -31,27 +31,29 @@ export class HttpHookClient implements HookClient {
   readonly #authorities: HookFiles;
 
   constructor(nowMs: () => number, find: FindAddresses) {
-    this.#client = new HttpClient({ lookup: lookupWith(find), timeout: IDLE_MS });
+    this.#client = new HttpClient({ timeout: IDLE_MS }, find);
     this.#tokens = new HookFiles(readToken, nowMs);
     this.#authorities = new HookFiles(readAuthorities, nowMs);
   }
 
-  post({ caFile, tokenFile, url }: HookSettings, json: string, use: UseBody): StopChoice {
+  post(hook: HookSettings, json: string, use: UseBody): StopChoice {
+    const { caFile, tokenFile, url } = hook;
+    const { timeoutMs } = hookTerms({ hook });
     const token = tokenFile === undefined ? undefined : this.#tokens.get(tokenFile);
     const ca = caFile === undefined ? undefined : this.#authorities.get(caFile);
     if (token instanceof FileError) return unsent(token, use);
     if (ca instanceof FileError) return unsent(ca, use);
     return this.#client.send(
       url,
-      { method: 'POST', headers: HEADERS, body: json, ca, token, repeats: true },
+      { method: 'POST', headers: HEADERS, body: json, ca, timeoutMs, token, repeats: true },
       (outcome) => {
         use(answerOf(outcome));
       },
     );
   }
 
-  connect({ url }: HookSettings, connected: () => void): StopChoice {
-    const socket = this.#client.connect(url).once('connect', () => {
+  connect(hook: HookSettings, connected: () => void): StopChoice {
+    const socket = this.#client.connect(hook.url, hookTerms({ hook })).once('connect', () => {
       socket.destroy();
       connected();
     });

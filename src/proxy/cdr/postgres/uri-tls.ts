@@ -1,4 +1,5 @@
 import tls, { createSecureContext, type ConnectionOptions } from 'node:tls';
+import { trusting } from '../../../runtime/trusted-authorities.ts';
 import type { TextFile } from '../../../runtime/text-file.ts';
 import { connectionErrorText } from '../../transport/handshake-errors.ts';
 import { authoritiesIn } from '../../transport/service-files.ts';
@@ -54,7 +55,7 @@ function socketOptions(
   const checksName = mode === 'verify-full' || roots === undefined;
   const options = {
     ...(roots !== undefined &&
-      (roots === 'system' ? systemAuthorities() : { ca: authoritiesIn(read(roots)) })),
+      (roots === 'system' ? systemAuthorities() : trusting(authoritiesIn(read(roots))))),
     ...identity(uri, read),
   };
   try {

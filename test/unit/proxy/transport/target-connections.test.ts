@@ -89,6 +89,21 @@ async function reaches(pod: Loopback, flow: Flow): Promise<boolean> {
   return outcome.failures === 0;
 }
 
+it('a target is trusted by the intermediate CA that has issued its certificate', async () => {
+  const issuer = new TestAuthority('Intermediate', undefined, { issuer: authority });
+  closers.push(() => issuer.remove());
+  const server = createServer(pemIn(issuer.issue('server', `IP:${EDGE}`)), (socket) =>
+    socket.on('error', () => undefined).pipe(socket),
+  );
+  const port = await listen(server, EDGE);
+  const pod = await startPod([
+    { name: 'pbx', addresses: [`${EDGE}:${port};transport=tls`], tls: { caDirectory: issuer.directory } },
+  ]);
+  expect(
+    await reaches(pod, { listener: 'public', transport: 'TLS', address: EDGE, port, target: 'pbx' }),
+  ).toBe(true);
+});
+
 describe('a server in the sources of a target', () => {
   const tenant = (name, tls = tlsOf(name)) => ({
     name,

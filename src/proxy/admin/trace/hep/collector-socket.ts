@@ -1,6 +1,7 @@
 import { createSocket } from 'node:dgram';
 import { connect, isIP, type Socket } from 'node:net';
 import { connect as connectTls } from 'node:tls';
+import { trusting } from '../../../../runtime/trusted-authorities.ts';
 import { collectorOf, type HepSettings } from '../../../../schema/config/capture-settings.ts';
 
 /** A collector that does not accept a connection, or takes no data, for this long has failed. */
@@ -38,7 +39,7 @@ export function openSocket(settings: HepSettings, address: string, events: Socke
   if (transport === 'TCP') return streamSocket(tcp, 'connect', events);
   // RFC 6066 §3: an address is no server name. The certificate is then checked against `host`.
   const name = isIP(serverName) === 0 ? { servername: serverName } : { host: serverName };
-  return streamSocket(connectTls({ socket: tcp, ca, ...name }), 'secureConnect', events);
+  return streamSocket(connectTls({ socket: tcp, ...trusting(ca), ...name }), 'secureConnect', events);
 }
 
 /** Opens a UDP socket. It is connected, so that the kernel reports when nobody listens at the port. */
