@@ -19,6 +19,11 @@ body:
       render: text
     validations: { required: true }
   - type: textarea
+    id: report
+    attributes:
+      label: Report
+      description: Attach the archive of `rehome report`. It has no secrets or telephone numbers, but names and addresses.
+  - type: textarea
     id: trace
     attributes:
       label: Trace of an affected call

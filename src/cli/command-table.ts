@@ -206,6 +206,21 @@ const SPECS = {
       'The exit code is 1 if a pod did not answer or keeps no messages; with --url, only the listed pods affect it. The ladders of the other pods are still shown.',
     ],
   },
+  report: {
+    group: CALLS,
+    operands: ['[SIPCLUSTER]'],
+    summary: 'write an archive for a bug report, without secrets or telephone numbers',
+    options: {
+      file: { short: 'f', value: 'FILE', help: 'where to write it; rehome-report-TIME.tar.gz by default' },
+      'with-numbers': { help: 'keep telephone numbers, and the CDRs in the logs' },
+      log: { value: 'FILE', help: 'without Kubernetes: the log, if it is not in the journal' },
+      ...CHANGE_OPTIONS,
+    },
+    notes: [
+      'The archive has the versions, the spec or config, the status of each pod, and the last 5,000 lines of the logs. On Kubernetes, it also has the Events and objects of the SipCluster. Without Kubernetes, config and log are those of this machine.',
+      'What cannot be read is named, and left out. The exit code is 1 only if nothing can be read.',
+    ],
+  },
   ui: {
     group: CALLS,
     operands: ['[SIPCLUSTER]'],

@@ -8,6 +8,8 @@ export interface Session {
   readonly namespace: string;
   /** What a pod serves over HTTP, read through the API server. Rejects with KubeError. */
   readonly readPod: (pod: ObjectRef, port: number, path: string) => Promise<string>;
+  /** What the API server itself serves at a path, such as the log of a pod. Rejects with KubeError. */
+  readonly readPath: (path: string) => Promise<string>;
 }
 
 export interface ConsoleContext extends ConsoleOutput {

@@ -42,6 +42,7 @@ async function connect(line: CommandLine, local: string | undefined): Promise<Se
     api,
     namespace: line.text('namespace') || (access.namespace ?? 'default'),
     readPod: (pod, port, path) => api.readPod(pod, port, path),
+    readPath: (path) => api.readPath(path),
   };
 }
 

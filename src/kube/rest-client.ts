@@ -184,6 +184,11 @@ export class RestClient implements KubeApi {
     return this.#objects.text(proxy + path);
   }
 
+  /** Resolves to the body at a path of the API server, which may have a query. */
+  readPath(path: string): Promise<string> {
+    return this.#objects.text(path);
+  }
+
   /** Closes the connections; pending requests fail with `Unreachable`. */
   close(): void {
     this.#objects.credentials.close();

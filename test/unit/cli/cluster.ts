@@ -61,6 +61,7 @@ export class TestCluster {
         Promise.resolve({
           api,
           namespace: line.text('namespace') || 'default',
+          readPath: (path) => this.#read(path),
           readPod: async (pod, port, path) => {
             const { metadata } = await this.api.get(PODS, pod);
             const token = `token=${metadata.uid ?? ''}`;
