@@ -127,8 +127,19 @@ spec:
                             minimum: 0
                             maximum: 9007199254740991
                             x-kubernetes-preserve-unknown-fields: true
+                    nodeSelector:
+                      description: Labels that a node must have, in addition to those in `spec.nodeSelector`.
+                      maxProperties: 64
+                      nullable: true
+                      type: object
+                      additionalProperties:
+                        x-kubernetes-validations:
+                          - rule: self.matches(r"^(?:[A-Za-z0-9](?:[A-Za-z0-9._-]{0,61}[A-Za-z0-9])?)?$")
+                            message: must be a name of letters, digits, ".", "-" and "_", or empty
+                        maxLength: 63
+                        type: string
                     affinity:
-                      description: Scheduling constraints (core/v1 Affinity). By default the pods prefer different nodes and zones.
+                      description: Scheduling constraints (core/v1 Affinity). Unless it has a `podAntiAffinity`, the pods prefer different nodes and zones.
                       nullable: true
                       type: object
                       x-kubernetes-preserve-unknown-fields: true
@@ -250,17 +261,26 @@ spec:
                         - rule: self.upperAscii() in ['ALWAYS', 'IFNOTPRESENT', 'NEVER']
                           message: must be one of Always, IfNotPresent, Never
                     imagePullSecrets:
-                      description: Names of the Secrets with the credentials of the image registry.
+                      description: "The Secrets with the credentials of the image registry, each as `{ name: NAME }` or as its name."
                       maxItems: 64
                       default: []
                       nullable: true
                       type: array
                       items:
-                        x-kubernetes-validations:
-                          - rule: self.matches(r"^[a-z0-9]([a-z0-9-]*[a-z0-9])?(\.[a-z0-9]([a-z0-9-]*[a-z0-9])?)*$")
-                            message: 'must be the name of a Kubernetes object: lower-case letters, digits, "." and "-"'
-                        maxLength: 253
-                        type: string
+                        x-kubernetes-preserve-unknown-fields: true
+                    dnsConfig:
+                      description: Additional name servers, search domains and options (core/v1 PodDNSConfig).
+                      nullable: true
+                      type: object
+                      x-kubernetes-preserve-unknown-fields: true
+                    hostAliases:
+                      description: Additional entries of /etc/hosts (core/v1 HostAlias).
+                      maxItems: 64
+                      nullable: true
+                      type: array
+                      items:
+                        type: object
+                        x-kubernetes-preserve-unknown-fields: true
                     env:
                       description: Additional environment variables. They cannot replace those that the operator sets, such as POD_NAME.
                       maxItems: 64
@@ -4268,6 +4288,9 @@ spec:
                 message:
                   description: What needs attention, or that all pods accept calls.
                   type: string
+                version:
+                  description: Version of Rehome that the pods run; several, separated by commas, during an upgrade.
+                  type: string
                 replicas:
                   description: Number of existing pods.
                   format: int64
@@ -4391,6 +4414,35 @@ spec:
                         type: integer
                       shards:
                         description: Number of shards (DialogShards) that the pod owns.
+                        format: int64
+                        minimum: 0
+                        type: integer
+                nodes:
+                  description: The remembered nodes, to which pods return, the oldest first; absent unless a listener advertises an address of its node.
+                  type: array
+                  items:
+                    required:
+                      - name
+                    type: object
+                    properties:
+                      name:
+                        description: Name of the node.
+                        type: string
+                      addresses:
+                        description: Its addresses that listeners advertise.
+                        type: array
+                        items:
+                          type: string
+                      vacantSince:
+                        description: Since when it has had no pod; absent if it has one.
+                        format: date-time
+                        type: string
+                      triedAt:
+                        description: When the last pod was created that could not run there.
+                        format: date-time
+                        type: string
+                      tries:
+                        description: Number of such pods in a row. Each doubles the pause.
                         format: int64
                         minimum: 0
                         type: integer
@@ -4657,6 +4709,44 @@ spec:
                         type: array
                         items:
                           type: string
+                lastFailover:
+                  description: The last time that pods took over the shards of a dead pod; absent if they never did.
+                  required:
+                    - pod
+                    - at
+                  type: object
+                  properties:
+                    pod:
+                      description: Pod that failed.
+                      type: string
+                    at:
+                      description: When its first shard was taken over.
+                      format: date-time
+                      type: string
+                    cause:
+                      description: PodDied or PodRestarted.
+                      type: string
+                    reason:
+                      description: What the other pods and Kubernetes observed.
+                      type: string
+                    moved:
+                      description: Number of calls that other pods took over.
+                      format: int64
+                      minimum: 0
+                      type: integer
+                    lost:
+                      description: Number of calls that ended because of the failure.
+                      format: int64
+                      minimum: 0
+                      type: integer
+                    epochs:
+                      description: Per shard, the epoch up to which failovers are counted.
+                      type: object
+                      additionalProperties:
+                        format: int64
+                        minimum: 0
+                        maximum: 999999999999999
+                        type: integer
                 lastRestart:
                   description: The last time that all pods restarted together; absent if they never did.
                   type: object
@@ -4870,31 +4960,34 @@ spec:
         - name: Phase
           type: string
           jsonPath: .status.phase
-        - name: Applied
+        - name: Protected
           type: string
-          jsonPath: .status.conditions[?(@.type=="Applied")].status
-        - name: Age
-          type: date
-          jsonPath: .metadata.creationTimestamp
-        - name: UpToDate
-          type: string
-          jsonPath: .status.conditions[?(@.type=="UpToDate")].status
+          jsonPath: .status.conditions[?(@.type=="Protected")].status
         - name: Healthy
           type: string
           jsonPath: .status.conditions[?(@.type=="Healthy")].status
+        - name: Version
+          type: string
+          jsonPath: .status.version
+        - name: Accepted
+          type: string
+          jsonPath: .status.conditions[?(@.type=="Accepted")].status
+          priority: 1
+        - name: Applied
+          type: string
+          jsonPath: .status.conditions[?(@.type=="Applied")].status
+          priority: 1
+        - name: UpToDate
+          type: string
+          jsonPath: .status.conditions[?(@.type=="UpToDate")].status
+          priority: 1
         - name: Shards
           type: integer
           jsonPath: .status.shards
           priority: 1
-        - name: Accepted
-          type: string
-          priority: 1
-          jsonPath: .status.conditions[?(@.type=="Accepted")].status
-        - name: Protected
-          type: string
-          priority: 1
-          jsonPath: .status.conditions[?(@.type=="Protected")].status
-        - name: Why
+        - name: Reason
           type: string
           jsonPath: .status.message
-          priority: 1
+        - name: Age
+          type: date
+          jsonPath: .metadata.creationTimestamp

@@ -17,6 +17,7 @@ import { podsBehindRouting, withFormerRouting, type OldPod } from './config/held
 import { keySteps } from './config/key-rotation.ts';
 import { podsToDrain } from './pods/pods-to-drain.ts';
 import { planMoves, type Decisions } from './shards/moves.ts';
+import { waitingPodSteps } from './nodes/node-rule.ts';
 import type { Observed } from './views/observed.ts';
 import { PlanClock } from './plan-clock.ts';
 import { planOwners, findCandidates } from './shards/placement.ts';
@@ -87,7 +88,7 @@ function act(seen: World, { behind, stillBehind }: OldPods): Plan {
     ...keySteps(world),
     ...objectSteps(world),
     ...storeSteps(rosterPlan, world),
-    ...rosterEvents(clusterSubject(world.observed), rosterPlan),
+    ...rosterEvents(world, rosterPlan),
     ...creationSteps(world),
     ...relocationSteps(world, relocation),
     ...status.steps,
@@ -96,6 +97,7 @@ function act(seen: World, { behind, stillBehind }: OldPods): Plan {
     ...states.steps,
     ...arrivedSteps(world),
     ...deletionSteps({ ...world, target }),
+    ...waitingPodSteps(world),
   ];
   return { steps: withoutForeign(steps, world), againAtMs: status.againAtMs };
 }

@@ -239,6 +239,21 @@ test('a missing leader and a target that does not answer raise an alert', async 
   ).toBe('');
 });
 
+test('an operator raises an alert when a watch stays silent, but not for the pause between two bookmarks', async () => {
+  const leading = operator(() => 1);
+  const silence = (kind: string, course: Course): Series => ({
+    metric: 'rehome_operator_api_silence_seconds',
+    labels: { ...leading.labels, kind },
+    course,
+  });
+  const series = [
+    leading,
+    silence('nodes', () => 90),
+    silence('pods', (minute) => 60 * Math.max(0, minute - 5)),
+  ];
+  expect(await differences(series, { 7: {}, 12: { RehomeOperatorWatchesSilent: leading.labels } })).toBe('');
+});
+
 test('a hook raises an alert once more than 5% of its questions fail', async () => {
   const questions = (result: string, course: Course): Series => ({
     metric: 'rehome_service_questions_total',

@@ -254,17 +254,18 @@ test(
       'PODS',
       'DIALOGS',
       'PHASE',
-      'APPLIED',
-      'AGE',
-      'UPTODATE',
+      'PROTECTED',
       'HEALTHY',
+      'VERSION',
+      'REASON',
+      'AGE',
     ]);
     expect(clusters[1]?.slice(0, 5)).toEqual(['shown', '2', '3', '42', 'Ready']);
     const shards = await cells('dsh', 'shown');
     expect(shards[0]).toEqual(['NAME', 'OWNER', 'EPOCH', 'STANDBYS', 'DIALOGS', 'LAST MOVE', 'AGE']);
     expect(shards[1]?.slice(0, 6)).toEqual(['shown', 'c-0', '4', '["c-1"]', '9', 'PodDied']);
     expect((await cells('sipc', '-o', 'wide'))[0]).toEqual(
-      expect.arrayContaining(['SHARDS', 'ACCEPTED', 'PROTECTED', 'WHY']),
+      expect.arrayContaining(['SHARDS', 'ACCEPTED', 'APPLIED', 'UPTODATE']),
     );
     // Both kinds are in the category.
     expect(await kubectl('get', 'rehome')).toMatch(

@@ -50,7 +50,10 @@ export function fullSpec(cluster = 'c'): Record<string, unknown> {
       priorityClassName: 'high',
       serviceAccountName: 'calls',
       imagePullPolicy: 'IfNotPresent',
-      imagePullSecrets: ['registry'],
+      imagePullSecrets: ['registry', { name: 'mirror' }],
+      nodeSelector: { disk: 'ssd' },
+      dnsConfig: { options: [{ name: 'ndots', value: '1' }] },
+      hostAliases: [{ ip: '192.0.2.10', hostnames: ['carrier.example'] }],
       env: [
         { name: 'A', value: 'b' },
         { name: 'C', valueFrom: { fieldRef: { fieldPath: 'metadata.name' } } },

@@ -49,7 +49,7 @@ describe('kubectl with rehome local', () => {
 
   test('prints tables with the columns of the CRD and of built-in kinds', async () => {
     expect(await kubectl('get', 'sipclusters')).toMatch(
-      /^NAME +READY +PODS .*PHASE +APPLIED +AGE +UPTODATE +HEALTHY\nedge +2 +2 /,
+      /^NAME +READY +PODS .*PHASE +PROTECTED +HEALTHY +VERSION +REASON +AGE\nedge +2 +2 .* \d+\.\d+\.\d+ /,
     );
     expect(await kubectl('get', 'pods', '-A', '-o', 'wide')).toMatch(
       /^NAMESPACE +NAME +READY +STATUS +RESTARTS +AGE +IP +NODE\ndefault +edge-0 +1\/1 +Running +0 /,

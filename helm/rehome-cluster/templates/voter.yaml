@@ -44,7 +44,7 @@ spec:
       {{- with $template.imagePullSecrets }}
       imagePullSecrets:
         {{- range . }}
-        - name: {{ . | quote }}
+        - {{ kindIs "string" . | ternary (dict "name" .) . | toJson }}
         {{- end }}
       {{- end }}
       {{- $security := dict "runAsNonRoot" true "seccompProfile" (dict "type" "RuntimeDefault") }}

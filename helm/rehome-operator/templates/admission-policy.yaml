@@ -37,7 +37,7 @@ spec:
         (has(object.spec.cdr) && has(object.spec.cdr.postgres) ? [dyn(object.spec.cdr.postgres)] : [])
     - name: secrets
       expression: >-
-        variables.template.imagePullSecrets +
+        dyn(variables.template).imagePullSecrets.map(each, type(each) == string ? each : each.name) +
         variables.hooks.filter(each, has(each.secretName)).map(each, each.secretName) +
         variables.hooks.filter(each, has(each.caSecretName)).map(each, each.caSecretName) +
         variables.template.env.filter(each, has(each.valueFrom) && has(each.valueFrom.secretKeyRef) && has(each.valueFrom.secretKeyRef.name))

@@ -60,6 +60,12 @@ export function addressProblems(world: World): string[] {
   });
 }
 
+/** The address from which a listener of a pod takes what it advertises; undefined while there is none. */
+export function hostOf(listener: ClusterListener, pod: PodView, world: World): string | undefined {
+  const source = sourceOf(listener, pod, world);
+  return typeof source === 'object' ? source.address : undefined;
+}
+
 function assignedListeners({ spec }: World): ClusterListener[] {
   return spec.listeners.filter(({ advertise }) => isAssigned(advertise));
 }

@@ -7,6 +7,7 @@ import { isPlainObject } from '../../common/plain-object.ts';
 import { without } from '../../common/without.ts';
 import { digest } from '../digest.ts';
 import { formerPolicyPorts } from './former-ports.ts';
+import { withStoredNodes } from '../nodes/remembered-nodes.ts';
 import { ownedMetadata } from '../owner.ts';
 import { podPorts, sipPorts, type PodPort } from './pod-ports.ts';
 import { podsOf, unwantedServices, wantedServices, type Service } from './services.ts';
@@ -64,7 +65,7 @@ export function networkSteps(world: World): Step[] {
     ...unwantedServices(world).map((live) =>
       removal(live, `deleting Service ${live.metadata.name}: the spec no longer has it`),
     ),
-    ...wantedServices(world).flatMap((service) => stepsFor(world, service, true)),
+    ...wantedServices(world).flatMap((service) => stepsFor(world, withStoredNodes(service, world), true)),
     ...stepsFor(
       world,
       networkPolicy(metadata, spec, observed.operator.namespace, formerPolicyPorts(world)),

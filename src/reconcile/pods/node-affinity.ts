@@ -5,20 +5,34 @@ const REQUIRED = 'requiredDuringSchedulingIgnoredDuringExecution';
 
 type Fields = Readonly<Record<string, unknown>>;
 
+/** The nodes that the operator chooses for one pod. */
+export interface NodeChoice {
+  /** Nodes that the pod must not run on. */
+  avoided?: readonly string[];
+  /** The node that it must run on. */
+  required?: string | undefined;
+}
+
 /**
- * Adds to a core/v1 Affinity that the pod must not run on these nodes. A SipCluster may contain any object here: the API server rejects the
+ * Adds a choice of nodes to a core/v1 Affinity. A SipCluster may contain any object here: the API server rejects the
  * pod if it is invalid, but the plan must not fail.
  */
-export function avoidingNodes(affinity: Fields, nodes: readonly string[]): Fields {
-  if (nodes.length === 0) return affinity;
+export function withNodeChoice(affinity: Fields, { avoided = [], required }: NodeChoice): Fields {
+  // Kubernetes accepts a single value for each requirement on a field.
+  const byName = (operator: string, name: string): Fields => ({
+    key: 'metadata.name',
+    operator,
+    values: [name],
+  });
+  const chosen =
+    required === undefined ? avoided.map((name) => byName('NotIn', name)) : [byName('In', required)];
+  if (chosen.length === 0) return affinity;
   const nodeAffinity = fieldsOf(affinity['nodeAffinity']);
   const { nodeSelectorTerms: given } = fieldsOf(nodeAffinity[REQUIRED]);
-  // Kubernetes accepts a single value for each requirement on a field.
-  const others = nodes.map((name) => ({ key: 'metadata.name', operator: 'NotIn', values: [name] }));
   // One of the terms must match, so each of them needs the requirements.
   const nodeSelectorTerms = (Array.isArray(given) ? given : [{}]).map(fieldsOf).map((term) => {
     const { matchFields } = term;
-    return { ...term, matchFields: [...listOf(matchFields), ...others] };
+    return { ...term, matchFields: [...listOf(matchFields), ...chosen] };
   });
   return { ...affinity, nodeAffinity: { ...nodeAffinity, [REQUIRED]: { nodeSelectorTerms } } };
 }

@@ -6,11 +6,16 @@ import { quantityValue } from './quantity.ts';
 
 /** Whether the scheduler may place a new pod on a node unless other pods are in its way, as far as the operator can tell. */
 export function fitsNode(spec: SipClusterSpec, node: ObservedNode): boolean {
-  const { tolerations, affinity = {} } = spec.podTemplate;
+  const { tolerations } = spec.podTemplate;
   const isTolerated = (taint: string): boolean =>
     tolerations.some(({ key }) => key === undefined || key === taint);
   const isOpen = node.ready && !node.unschedulable && node.taints.every(isTolerated);
-  return isOpen && isSelected(spec, node) && allowsNode(affinity, node.metadata) && isLargeEnough(spec, node);
+  return isOpen && isAllowed(spec, node) && isLargeEnough(spec, node);
+}
+
+/** Whether `nodeSelector` and the affinity of a spec allow a node. */
+export function isAllowed(spec: SipClusterSpec, node: ObservedNode): boolean {
+  return isSelected(spec, node) && allowsNode(spec.podTemplate.affinity ?? {}, node.metadata);
 }
 
 /** Whether a node has the labels of `nodeSelector`. */

@@ -7,6 +7,7 @@ import { settingsOfPods } from '../config/pod-settings.ts';
 import { peerPorts } from '../network/peer-ports.ts';
 import { withPortsInUse } from '../network/ports-in-use.ts';
 import { lacksPartOf } from './missing-parts.ts';
+import type { NodeChoice } from './node-affinity.ts';
 import { podObject } from './pod-template.ts';
 import type { PodView } from '../views/pod-view.ts';
 import { restartHash } from './restart-hash.ts';
@@ -58,9 +59,7 @@ function restartHashOf({ object }: PodView): string | undefined {
   return object.metadata.annotations?.[ANNOTATIONS.restartHash.key]?.replace(STAND_IN, '');
 }
 
-export interface PodOptions {
-  /** Nodes that the pod must not run on. */
-  avoided?: readonly string[];
+export interface PodOptions extends NodeChoice {
   asStandIn?: boolean;
 }
 
@@ -68,7 +67,7 @@ export interface PodOptions {
 export function newPod(
   { observed, pods, spec }: { observed: Observed; pods: readonly PodView[]; spec: SipClusterSpec },
   name: string,
-  { avoided = [], asStandIn = false }: PodOptions = {},
+  { asStandIn = false, ...nodes }: PodOptions = {},
 ): ReturnType<typeof podObject> {
   const { metadata } = observed.cluster;
   const { version } = observed.operator;
@@ -80,11 +79,12 @@ export function newPod(
     templateHash: templateLabel(pods, spec),
     configPrefix,
   };
-  const pod = podObject({ ...owner, peerPorts: peerPorts(spec, observed, name) }, name, avoided);
+  const pod = podObject({ ...owner, peerPorts: peerPorts(spec, observed, name) }, name, nodes);
   const annotations = {
     ...pod.metadata.annotations,
     [ANNOTATIONS.restartHash.key]: configPrefix + restartHash(spec),
     [ANNOTATIONS.settingsHash.key]: templateHash(spec),
+    ...(nodes.required !== undefined && { [ANNOTATIONS.requiredNode.key]: nodes.required }),
     ...(version !== undefined && { [ANNOTATIONS.operatorVersion.key]: version }),
   };
   return { ...pod, metadata: { ...pod.metadata, annotations } };

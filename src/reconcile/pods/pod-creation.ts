@@ -1,4 +1,5 @@
 import { podsWithAddress } from '../config/config-map.ts';
+import { vacantNodes } from '../nodes/node-rule.ts';
 import type { PlacementView } from '../shards/assignment.ts';
 import { presentPods, isLost } from '../views/evidence.ts';
 import { dialogsOn, type World } from '../views/world.ts';
@@ -10,22 +11,59 @@ import { faultyPods, standInSpec } from './rollout-trial.ts';
 import type { PodView } from '../views/pod-view.ts';
 import { clusterSubject, eventStep, type Step } from '../step.ts';
 
-/** Creates missing pods, each with an Event. */
+/** Creates missing pods and those for vacant nodes, each with an Event. */
 export function creationSteps(world: PlacementView): Step[] {
   const lastGood = standInSpec(world);
-  const { count, standIns, reason, replaced } = creation(world, lastGood !== undefined);
-  return freeNames(world, count).flatMap((name, index): Step[] => {
-    const dead = replaced[index];
-    const asStandIn = index < standIns;
-    const note = `creating ${name}${asStandIn ? ' from the last good template' : ''}${dead === undefined ? `: ${reason}` : ` to replace ${dead}`}`;
+  const wanted = newPods(world, lastGood !== undefined);
+  return freeNames(world, wanted.length).flatMap((name, index): Step[] => {
+    const { asStandIn = false, dead, reason = '', required } = wanted[index] ?? {};
+    const note = [
+      `creating ${name}`,
+      required === undefined ? '' : ` on node ${required}`,
+      asStandIn ? ' from the last good template' : '',
+      dead === undefined ? `: ${reason}` : ` to replace ${dead}`,
+    ].join('');
     const event = eventStep(
       clusterSubject(world.observed),
       dead === undefined ? 'PodCreated' : 'PodReplaced',
       note,
     );
     const source = lastGood && asStandIn ? { ...world, spec: lastGood } : world;
-    return [creationStep(source, name, note, { asStandIn }), { ...event, creationOf: name }];
+    return [creationStep(source, name, note, { asStandIn, required }), { ...event, creationOf: name }];
   });
+}
+
+interface NewPod extends PodOptions {
+  reason: string;
+  /** The pod that it replaces, if that has died. */
+  dead?: string | undefined;
+}
+
+/** The missing pods, which take the vacant nodes, and an additional pod for each vacant node that is left. */
+function newPods(world: PlacementView, isHalted: boolean): NewPod[] {
+  const { count, standIns, reason, replaced } = creation(world, isHalted);
+  const { due, open } = vacantNodes(world);
+  const missing = Array.from({ length: count }, (_, index): NewPod => {
+    const asStandIn = index < standIns;
+    // A template that has failed gets no remembered node.
+    return {
+      asStandIn,
+      dead: replaced[index],
+      reason,
+      required: isHalted && !asStandIn ? undefined : open[index],
+    };
+  });
+  const left = due.slice(count, Math.max(0, roomForReturns(world, isHalted)));
+  return [
+    ...missing,
+    ...left.map((required) => ({ asStandIn: isHalted, reason: 'peers know its address', required })),
+  ];
+}
+
+/** How many pods may be created if vacant nodes need them. In a halted rollout, the failed pod has used up the surge. */
+function roomForReturns(world: World, isHalted: boolean): number {
+  const { replicas, rollout } = world.spec;
+  return rollout.maxSurge === 0 ? 0 : replicas + rollout.maxSurge + Number(isHalted) - podsInTheWay(world);
 }
 
 /** Creates one pod. */
@@ -114,13 +152,15 @@ function withoutNewPod(
 }
 
 /**
- * The number of pods that count against the limit on pods. Without surge, dead and terminating pods count too: their
+ * The number of pods that count against the limit on pods. Without surge, dead, terminating and waiting pods count too: their
  * names, host ports and addresses are free only when their objects are gone.
  */
 function podsInTheWay(world: World): number {
   const countsAll = world.spec.rollout.maxSurge === 0 && !needsSuccessors(world);
-  return world.pods.filter((pod) => (countsAll || (!pod.dead && !pod.terminating)) && !isLost(pod, world))
-    .length;
+  const pods = countsAll
+    ? [...world.pods, ...world.waiting]
+    : world.pods.filter((pod) => !pod.dead && !pod.terminating);
+  return pods.filter((pod) => !isLost(pod, world)).length;
 }
 
 /** Whether all pods are being deleted while they have calls, which end unless new pods start beside them. */
@@ -135,7 +175,7 @@ function deadPods(world: World): string[] {
   const before = observed.cluster.status?.pods ?? [];
   return before
     .filter(({ uid, phase }) => {
-      const pod = pods.find((each) => each.uid === uid);
+      const pod = [...pods, ...world.waiting].find((each) => each.uid === uid);
       return phase !== 'Draining' && (pod === undefined || pod.dead || isLost(pod, world));
     })
     .map(({ name }) => name);

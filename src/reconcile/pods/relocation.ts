@@ -1,4 +1,5 @@
 import type { RelocationStatus } from '../../schema/resources/sip-cluster.ts';
+import { vacantNodes } from '../nodes/node-rule.ts';
 import type { PlacementView } from '../shards/assignment.ts';
 import { unsettled } from '../shards/moves.ts';
 import { presentPods } from '../views/evidence.ts';
@@ -34,7 +35,7 @@ export function planRelocation(world: PlacementView): Relocation | undefined {
     return undefined;
   const shared = sharedNode(world, roster);
   const [pod] = freeNames(world, 1);
-  if (shared === undefined || pod === undefined) return undefined;
+  if (shared === undefined || pod === undefined || vacantNodes(world).due.length > 0) return undefined;
   const { node, pods } = shared;
   const countOn = (name: string): number => world.pods.filter((each) => each.node === name).length;
   const avoided = [...new Set(world.pods.map((each) => each.node))]

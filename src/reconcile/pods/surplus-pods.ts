@@ -1,15 +1,17 @@
+import { keepers, vacantNodes } from '../nodes/node-rule.ts';
+import { rememberedNodes } from '../nodes/remembered-nodes.ts';
 import { isUnschedulable, type PodView } from '../views/pod-view.ts';
 import { shardsOn, type World } from '../views/world.ts';
 import { countedPods, type Departures, type MoveReason } from './departures.ts';
 import { whyGivesWay } from './failed-successor.ts';
 import { planInPlace, type InPlace } from './in-place.ts';
 import { inRemovalOrder, isBeingRemoved } from './removal-order.ts';
-import { hasFailed, standInSpec, successors } from './rollout-trial.ts';
+import { hasFailed, isHalted, standInSpec, successors } from './rollout-trial.ts';
 import { isReplacementStarting, replacementPod } from './shared-node.ts';
 
 /**
- * Drains the pods to remove because `replicas` is lower or the template has changed. Returns how the rollout goes on while no additional pod
- * can run; undefined if one can, or if there is no rollout.
+ * Drains the pods to remove because `replicas` is lower, the template has changed, or their node is borrowed. Returns how the rollout goes on
+ * while no additional pod can run; undefined if one can, or if there is no rollout.
  */
 export function removeSurplus(world: World, departures: Departures): InPlace | undefined {
   const { draining } = departures;
@@ -87,11 +89,12 @@ function withoutNode(world: World, counted: readonly PodView[]): Map<string, Mov
   return needless;
 }
 
-/** Drains the pods beyond `replicas`, those with an old template first unless a mistake is uncorrected. */
+/** Drains the pods beyond `replicas`, those with an old template first unless a mistake is uncorrected. Only its template makes a pod leave a remembered node. */
 function removeExtra(world: World, staying: readonly PodView[], departures: Departures): void {
   const extra = staying.length - world.spec.replicas - (isReplacementStarting(world) ? 1 : 0);
-  const old = staying.filter((pod) => world.outdated.has(pod));
-  const current = staying.filter((pod) => !old.includes(pod));
+  const kept = keepers(world, staying);
+  const free = staying.filter((pod) => !kept.includes(pod));
+  if (extra === 0) returnInPlace(world, free, departures);
   const remove = (pods: readonly PodView[], count: number, why: (pod: PodView) => MoveReason): void => {
     let left = count;
     for (const pod of left > 0 ? inRemovalOrder(world, pods) : []) {
@@ -100,9 +103,31 @@ function removeExtra(world: World, staying: readonly PodView[], departures: Depa
       if (--left === 0) return;
     }
   };
-  const [first, others] = world.uncorrected === undefined ? [old, current] : [current, old];
-  remove(first, extra, (pod) => (first === old && current.length > 0 ? outdated(pod) : scaledIn(world, pod)));
-  remove(others, extra - first.length, (pod) => scaledIn(world, pod));
+  const old = staying.filter((pod) => world.outdated.has(pod));
+  // While the rollout is halted, the successor of an old pod would be an old pod too.
+  const oldToGo = old.filter((pod) => !isHalted(world) || free.includes(pod) || isBeingRemoved(pod, world));
+  const current = free.filter((pod) => !old.includes(pod));
+  const surplus = (pod: PodView): MoveReason => scaledIn(world, pod);
+  if (world.uncorrected === undefined) {
+    remove(oldToGo, extra, old.length < staying.length ? outdated : surplus);
+    remove(current, extra - old.length, surplus);
+  } else {
+    remove(current, extra, surplus);
+    remove(oldToGo, extra - current.length, surplus);
+  }
+}
+
+/** Without surge, a pod on a borrowed node has to leave before a vacant node can get its successor. */
+function returnInPlace(world: World, free: readonly PodView[], departures: Departures): void {
+  if (world.spec.rollout.maxSurge > 0) return;
+  const [node] = vacantNodes(world).due;
+  if (node === undefined) return;
+  const pod = inRemovalOrder(world, free).find((each) => departures.ask(each, 'inPlace') === undefined);
+  if (pod)
+    departures.draining.set(pod.name, {
+      cause: 'ScaleIn',
+      reason: `${pod.name} makes way for a pod on node ${node}`,
+    });
 }
 
 function notReady({ name }: PodView): MoveReason {
@@ -119,5 +144,8 @@ function scaledIn(world: World, pod: PodView): MoveReason {
     const reason = `${pod.name} shares node ${pod.node} with other pods, and ${replacement.name} replaces it`;
     return { cause: 'NodeShared', reason };
   }
-  return { cause: 'ScaleIn', reason: `${pod.name} exceeds replicas: ${world.spec.replicas}` };
+  const nodes = rememberedNodes(world);
+  const isBorrowed = nodes.length > 0 && pod.node !== '' && nodes.every(({ name }) => name !== pod.node);
+  const detail = isBorrowed ? `, and its node ${pod.node} is not remembered` : '';
+  return { cause: 'ScaleIn', reason: `${pod.name} exceeds replicas: ${world.spec.replicas}${detail}` };
 }

@@ -1,12 +1,19 @@
 // Derives the Kubernetes Events of a SipCluster and its pods by comparing the previous status with the new one.
 
+import { groupBy } from '../../common/group-by.ts';
+import { HOUR_MS } from '../../common/time-units.ts';
 import type { ClusterProblem } from '../../schema/reports/listed-problem.ts';
 import { clusterSubject, eventStep } from '../step.ts';
-import type { ClusterPodStatus, SipClusterStatus } from '../../schema/resources/sip-cluster.ts';
+import type { ClusterPodStatus, RosterStatus, SipClusterStatus } from '../../schema/resources/sip-cluster.ts';
 import type { Condition } from '../../schema/status/status-schema.ts';
 import type { ClusterStatus } from './cluster-status.ts';
+import { isEqual } from '../equal.ts';
+import { timeOf } from '../views/pod-view.ts';
+import type { World } from '../views/world.ts';
 import { isDisagreement } from '../views/evidence.ts';
 import { ALL_RESTARTED } from './full-restart.ts';
+import { nodeEvents } from '../nodes/node-status.ts';
+import { storedNodes } from '../nodes/remembered-nodes.ts';
 import type { Observed, ObservedCluster } from '../views/observed.ts';
 import type { RosterPlan } from '../shards/rosters.ts';
 import { conditionIn, type ConditionType } from './status.ts';
@@ -16,6 +23,8 @@ import type { EventSubject, Step } from '../step.ts';
 interface Change {
   readonly about: EventSubject;
   readonly cluster: ObservedCluster;
+  /** The uids of all pod objects. */
+  readonly existing: ReadonlySet<string | undefined>;
   readonly before: SipClusterStatus | undefined;
   readonly after: ClusterStatus;
   /** A condition as it was, and as it is. */
@@ -26,8 +35,11 @@ const SOURCES = [
   specEvents,
   scaleEvents,
   rolloutEvents,
+  rememberedNodeEvents,
   quorumEvents,
   siteEvents,
+  failoverEvents,
+  drainEvents,
   restartEvents,
   lossEvents,
   pauseEvents,
@@ -38,11 +50,20 @@ const SOURCES = [
   podEvents,
 ];
 
-/** The Event for a new roster. */
-export function rosterEvents(about: EventSubject, { roster, store }: RosterPlan): Step[] {
+/**
+ * The Event for a new roster. Each replaced pod changes the roster several times, which would bury the Events of the
+ * SipCluster. So such a change is about the pod that joins or leaves, and is only logged if there is no such pod.
+ */
+export function rosterEvents({ observed, pods }: World, { roster, store }: RosterPlan): Step[] {
   if (roster === undefined || store === undefined || store.kind === 'adopted') return [];
   const note = `roster ${roster.number} with ${roster.members.length} voters: ${store.reason}`;
-  return [eventStep(about, store.kind === 'reset' ? 'RosterReset' : 'RosterIssued', note)];
+  const former = observed.cluster.status?.roster;
+  if (store.kind === 'reset') return [eventStep(clusterSubject(observed), 'RosterReset', note)];
+  if (former === undefined) return [eventStep(clusterSubject(observed), 'RosterIssued', note)];
+  const has = ({ members }: RosterStatus, member: string): boolean =>
+    members.some(({ pod }) => pod === member);
+  const pod = pods.find(({ member }) => has(former, member) !== has(roster, member));
+  return pod === undefined ? [] : [eventStep(podSubject(pod), 'RosterIssued', note)];
 }
 
 /** The Events for everything that the new status changes. */
@@ -51,7 +72,8 @@ export function clusterEvents(observed: Observed, after: ClusterStatus): Step[] 
   const before = cluster.status;
   const condition: Change['condition'] = (type) =>
     [before, after].map((each) => conditionIn(each?.conditions, type));
-  const change = { about: clusterSubject(observed), after, before, cluster, condition };
+  const existing = new Set(observed.pods.map(({ metadata }) => metadata.uid));
+  const change = { about: clusterSubject(observed), after, before, cluster, condition, existing };
   return SOURCES.flatMap((eventsOf) => eventsOf(change));
 }
 
@@ -84,9 +106,15 @@ function rolloutEvents({ about, after, before, condition }: Change): Step[] {
     if (upToDate?.reason === reason && former?.reason !== reason)
       return [eventStep(about, reason, upToDate.message)];
   if (was === 0 && is > 0) return [eventStep(about, 'RolloutStarted', `${is} pods have an older template`)];
-  return hasBecomeTrue(former, upToDate)
+  return hasBecomeTrue(former, upToDate) && former?.reason !== 'SpecInvalid'
     ? [eventStep(about, 'RolloutFinished', 'all pods have the current template')]
     : [];
+}
+
+function rememberedNodeEvents({ about, after, cluster, condition }: Change): Step[] {
+  const [, moving] = condition('Moving');
+  const isManaged = moving !== undefined && moving.reason !== 'OperatorPaused' && after.phase !== 'Deleting';
+  return isManaged ? nodeEvents(about, storedNodes(cluster), after.nodes ?? []) : [];
 }
 
 function hasBecomeTrue(was: Condition | undefined, is: Condition | undefined): boolean {
@@ -122,6 +150,29 @@ function siteEvents({ about, condition }: Change): Step[] {
   if (was === undefined || is === undefined || was.reason === is.reason) return changes;
   const reason = is.reason === 'DrainImpossible' ? 'SiteDrainBlocked' : 'SiteDrainChanged';
   return [...changes, eventStep(about, reason, is.message)];
+}
+
+function failoverEvents({ about, after: { countedAt, lastFailover }, before }: Change): Step[] {
+  if (lastFailover === undefined || isEqual(lastFailover, before?.lastFailover)) return [];
+  const { at, lost, moved, pod, reason } = lastFailover;
+  // A status that is new, as after a restore, learns of failovers that the pods had long ago.
+  if (before?.lastFailover === undefined && timeOf(countedAt) - timeOf(at) > HOUR_MS) return [];
+  const note = `${pod} failed at ${at} (${reason}): ${callsWere(moved)} moved to other pods, and ${callsWere(lost)} lost`;
+  return [eventStep(about, 'Failover', note)];
+}
+
+/** One Event for each node whose first pod begins to hand over its calls, whether the operator or an eviction has come first. */
+function drainEvents({ about, after, before }: Change): Step[] {
+  const isDrained = ({ nodeDrained, phase }: ClusterPodStatus): boolean =>
+    nodeDrained === true && phase === 'Draining';
+  const known = new Set(before?.pods.filter(isDrained).map(({ node }) => node));
+  const fresh = after.pods.filter((pod) => isDrained(pod) && !known.has(pod.node));
+  return [...groupBy(fresh, ({ node }) => node)].map(([node, pods]) => {
+    const parts = pods.map(
+      ({ dialogs, name }) => `${name} hands over ${dialogs} ${dialogs === 1 ? 'call' : 'calls'}`,
+    );
+    return eventStep(about, 'NodeDrained', `node ${node} is drained: ${parts.join(', ')}`);
+  });
 }
 
 function restartEvents({ about, after: { lastRestart }, before }: Change): Step[] {
@@ -194,9 +245,11 @@ function orphanedVoterEvents({ about, condition }: Change): Step[] {
   return [eventStep(about, 'EvidenceDisagrees', is.message)];
 }
 
-function podEvents({ after, before }: Change): Step[] {
+function podEvents({ after, before, existing }: Change): Step[] {
   const was = before?.pods ?? [];
-  const gone = was.filter((pod) => pod.phase !== 'Draining' && pod.phase !== 'Dead' && !has(after.pods, pod));
+  const gone = was.filter(
+    (pod) => pod.phase !== 'Draining' && pod.phase !== 'Dead' && !existing.has(pod.uid),
+  );
   return [
     ...gone.map((pod) =>
       eventStep(podSubject(pod), 'PodDied', `${pod.name} was deleted without being drained`),
@@ -210,11 +263,7 @@ function podEvents({ after, before }: Change): Step[] {
   ];
 }
 
-function has(pods: readonly ClusterPodStatus[], { uid }: ClusterPodStatus): boolean {
-  return pods.some((pod) => pod.uid === uid);
-}
-
-function podSubject({ name, uid }: ClusterPodStatus): EventSubject {
+function podSubject({ name, uid }: Omit<EventSubject, 'kind'>): EventSubject {
   return { kind: 'Pod', name, uid };
 }
 

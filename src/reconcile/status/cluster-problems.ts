@@ -10,6 +10,7 @@ import { CONDITION_REASONS, type ConditionReason } from '../../schema/status/rea
 import { presentPods } from '../views/evidence.ts';
 import type { PlacementView } from '../shards/assignment.ts';
 import { isSuccessorLate } from '../shards/rosters.ts';
+import { vacancyProblems } from '../nodes/node-status.ts';
 import { outsideTargetProblems } from './outside-targets.ts';
 import { waitProblems } from './pod-waits.ts';
 import { failureProblem } from '../pods/failed-successor.ts';
@@ -79,6 +80,7 @@ export function statusProblems(
   const found = [
     ...(failure ? [failure] : []),
     ...own,
+    ...vacancyProblems(world),
     ...waitProblems(world),
     ...outsideTargetProblems(world),
   ];

@@ -12,7 +12,9 @@ import { isLost } from '../views/evidence.ts';
 import { operatorProblems, healthyFinding, statusProblems } from './cluster-problems.ts';
 import { endedCalls } from './ended-calls.ts';
 import { restartStatus } from './full-restart.ts';
+import { lastFailover } from './last-failover.ts';
 import { clusterLosses, unreportedDialogs } from './lost-calls.ts';
+import { nodeStatuses } from '../nodes/node-status.ts';
 import type { Observed } from '../views/observed.ts';
 import { callMoveStatus } from '../shards/call-move.ts';
 import { podStatuses } from './pod-status.ts';
@@ -49,16 +51,19 @@ export function clusterStatus(world: ConditionView): ClusterStatus {
     observedGeneration: generation,
     phase,
     message: (phase === 'Starting' ? '' : outageText(conditions)) + messageOf(conditions),
+    version: unlessEmpty([...new Set(pods.flatMap(({ version }) => version ?? []))].sort())?.join(),
     replicas: world.pods.filter((pod) => !pod.dead && !pod.terminating && !isLost(pod, world)).length,
     selector: `${LABELS.cluster.key}=${world.cluster}`,
     readyReplicas: pods.filter((pod) => pod.ready).length,
     dialogs: pods.reduce((sum, pod) => sum + pod.dialogs, unreportedDialogs(world)),
     shards: shards.length,
     pods,
+    nodes: world.paused === undefined ? unlessEmpty(nodeStatuses(world)) : before?.nodes,
     specInForce: { generation: world.generation, json: world.json },
     appliedConfigMaps: appliedConfigMaps(world, conditionIn(conditions, 'Applied')?.status === 'True'),
     targetRegistrations: unlessEmpty(targetRegistrations(world)),
     callMove: world.paused === undefined ? callMoveStatus(world) : before?.callMove,
+    lastFailover: lastFailover(world),
     callsLost: clusterLosses(world),
     callsEnded: endedCalls(world, problems),
     relocation: relocationStatus(world, world.relocation),
@@ -85,6 +90,7 @@ export function rejectedClusterStatus({ cluster }: Observed, nowMs: number): Clu
     ...(status?.specInForce !== undefined && { specInForce: status.specInForce }),
     ...(status?.callsEnded !== undefined && { callsEnded: status.callsEnded }),
     ...(status?.callsLost !== undefined && { callsLost: status.callsLost }),
+    ...(status?.lastFailover !== undefined && { lastFailover: status.lastFailover }),
     observedGeneration: generation,
     phase: 'Failed',
     message: rejected,

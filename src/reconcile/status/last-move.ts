@@ -8,6 +8,9 @@ import type { ShardView } from '../views/shard-view.ts';
 import { knownMembers } from '../sites/site-reports.ts';
 import type { World } from '../views/world.ts';
 
+/** Causes of failovers, which the mesh starts by itself. */
+export const FAILOVERS: readonly MoveCause[] = ['PodDied', 'PodRestarted'];
+
 /** The last change of owner: a new record if the owner has reported a takeover, otherwise the previous one with current counts. */
 export function lastMove(
   shard: ShardView,
@@ -62,7 +65,7 @@ function newRecord(
 }
 
 /** Formats a time from a pod as RFC 3339. An invalid time becomes 1970, since the clock of a pod can be wrong. */
-function timeText(timeMs: number): string {
+export function timeText(timeMs: number): string {
   const time = new Date(timeMs);
   return Number.isNaN(time.getTime()) ? new Date(0).toISOString() : time.toISOString();
 }

@@ -1,5 +1,6 @@
 import { waitText } from '../../policy/leaving/may-leave.ts';
 import { addressWait } from '../network/address-changes.ts';
+import { isReturning } from '../nodes/node-rule.ts';
 import { presentPods } from '../views/evidence.ts';
 import { isRejectedForGood, rejectionText } from './pod-rejections.ts';
 import { isUnschedulable, troubleOf, type PodView } from '../views/pod-view.ts';
@@ -9,10 +10,17 @@ import { isInMinority } from '../sites/site-reports.ts';
 import { progressDeadlineAtMs } from './rollout-progress.ts';
 import { conditionIn, met, unmet, type Finding } from './status.ts';
 import { whyUnsettled } from '../views/settled.ts';
-import type { World } from '../views/world.ts';
+import { rejection, type World } from '../views/world.ts';
 
 /** Whether all pods have the current template, and what delays the rollout. */
 export function rolloutFinding(world: PlacementView): Finding {
+  const finding = templateFinding(world);
+  const rejected = rejection(world.observed.cluster);
+  // The pods may all have the spec in force, but whoever waits for this condition means the current one.
+  return finding.status === 'True' && rejected !== '' ? unmet('SpecInvalid', rejected) : finding;
+}
+
+function templateFinding(world: PlacementView): Finding {
   const old = oldPods(world);
   if (old.length === 0 && !isHalted(world)) return finishedFinding(world);
   const faults = haltsOf(world);
@@ -36,11 +44,15 @@ function haltsOf(world: World): string[] {
 
 /**
  * The condition UpToDate when no old pod is left. A rollout lasts until all new pods have started: without a spare
- * node, the last one starts only after the last old pod is gone. A pod that goes missing later begins no rollout.
+ * node, the last one starts only after the last old pod is gone. With remembered nodes, it also lasts until the borrowed
+ * node is given back. A pod that goes missing later begins no rollout.
  */
 function finishedFinding(world: PlacementView): Finding {
   const { observed, spec } = world;
-  const wasRolling = conditionIn(observed.cluster.status?.conditions, 'UpToDate')?.status === 'False';
+  const former = conditionIn(observed.cluster.status?.conditions, 'UpToDate');
+  const wasRolling = former?.status === 'False' && former.reason !== 'SpecInvalid';
+  if (wasRolling && isReturning(world))
+    return unmet('RollingOut', ['pods are returning to the remembered nodes', ...delays(world)].join('; '));
   const started = presentPods(world).filter(({ ready, report }) => ready || report !== undefined).length;
   if (!wasRolling || started >= spec.replicas) return met('all pods have the current template');
   const counted = `${started} of ${spec.replicas} pods have started with the current template`;

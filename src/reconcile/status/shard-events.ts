@@ -1,20 +1,12 @@
-import type {
-  DialogShardStatus,
-  MoveCause,
-  MoveRecord,
-  PendingMove,
-} from '../../schema/resources/dialog-shard.ts';
+import type { DialogShardStatus, MoveRecord, PendingMove } from '../../schema/resources/dialog-shard.ts';
 import { isFullRestart } from './full-restart.ts';
-import { callsLost } from './last-move.ts';
+import { callsLost, FAILOVERS } from './last-move.ts';
 import type { ObservedShard } from '../views/observed.ts';
 import type { ShardStatusWithoutVote } from './shard-status.ts';
 import type { ShardView } from '../views/shard-view.ts';
 import type { World } from '../views/world.ts';
 import { conditionIn } from './status.ts';
 import { eventStep, type EventSubject, type Step } from '../step.ts';
-
-/** Causes of failovers, which the mesh starts by itself. */
-const FAILOVERS: readonly MoveCause[] = ['PodDied', 'PodRestarted'];
 
 /** The Events for everything that the new status of a shard changes. */
 export function shardEvents(shard: ShardView, after: ShardStatusWithoutVote, world: World): Step[] {

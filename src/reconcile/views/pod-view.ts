@@ -1,7 +1,7 @@
 import { byName } from '../../common/by-name.ts';
 import { sortedBy } from '../../common/order.ts';
 import { namePrefix, type ClusterSites } from '../../schema/resources/cluster-sites.ts';
-import { LABELS } from '../../schema/resources/annotations.ts';
+import { ANNOTATIONS, LABELS } from '../../schema/resources/annotations.ts';
 import { memberId } from '../../schema/base/member-id.ts';
 import { MESH_PORT } from '../../schema/resources/pod-ports.ts';
 import type { ControlReport } from '../../schema/reports/control.ts';
@@ -20,6 +20,8 @@ export interface PodView {
   /** Member id. */
   member: string;
   node: string;
+  /** The remembered node that it was created for; empty if it may run anywhere. */
+  requiredNode: string;
   zone: string;
   /** host:port of its mesh; empty while it has no address. */
   mesh: string;
@@ -90,6 +92,7 @@ function viewPod(
     uid,
     member: memberId(name, uid),
     node: pod.nodeName,
+    requiredNode: metadata.annotations?.[ANNOTATIONS.requiredNode.key] ?? '',
     zone: zoneOf(node),
     mesh: meshBetweenSites(pod, sites) ?? meshOf(pod),
     ordinal: ordinalOf(namePrefix(cluster, { sites }), name),

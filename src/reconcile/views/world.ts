@@ -5,10 +5,13 @@ import type { Observed, ObservedCluster, ObservedNode, ObservedShard } from './o
 import { lastGoodSpec, type WrittenSpec } from '../pods/last-good.ts';
 import { isIncomplete, needsReplacement } from '../pods/outdated-pods.ts';
 import type { PlanClock } from '../plan-clock.ts';
-import { viewPods, type PodView } from './pod-view.ts';
+import { isUnschedulable, viewPods, type PodView } from './pod-view.ts';
 import { viewShards, type ShardView } from './shard-view.ts';
 import { withSiteReadiness } from '../sites/site-readiness.ts';
 import { foreignShardsOn } from '../sites/site-reports.ts';
+
+/** How long the scheduler may refuse the node that a pod requires, until it has learned that the former pod there is gone. */
+const SCHEDULER_LAG_MS = 5000;
 
 /** Observed state of a cluster, prepared for all parts of the plan. */
 export interface World extends SpecInForce {
@@ -21,6 +24,8 @@ export interface World extends SpecInForce {
   prefix: string;
   /** Sorted by ordinal. */
   pods: PodView[];
+  /** The pods that wait for room on the node that they require. They are no replicas, and not among `pods`. */
+  waiting: PodView[];
   /** The pods with an older template, which are to be replaced. */
   outdated: ReadonlySet<PodView>;
   /** During a rollout, the spec of the pods that worked before it. */
@@ -44,9 +49,14 @@ export interface RejectedShard {
 export function viewWorld(observed: Observed, inForce: SpecInForce, clock: PlanClock): World {
   const cluster = observed.cluster.metadata.name;
   const { sites } = inForce.spec;
-  const pods = viewPods(cluster, observed.pods, observed.nodes, sites).map((pod) =>
+  const all = viewPods(cluster, observed.pods, observed.nodes, sites).map((pod) =>
     withSiteReadiness(pod, observed.cluster.status, clock),
   );
+  const waiting = all.filter(
+    (pod) =>
+      pod.requiredNode !== '' && isUnschedulable(pod) && clock.hasReached(pod.createdAtMs + SCHEDULER_LAG_MS),
+  );
+  const pods = all.filter((pod) => !waiting.includes(pod));
   const shards = observed.shards.map((shard) => checkedForSite(shard, sites?.self));
   return {
     observed,
@@ -56,6 +66,7 @@ export function viewWorld(observed: Observed, inForce: SpecInForce, clock: PlanC
     prefix: namePrefix(cluster, inForce.spec),
     ...inForce,
     pods,
+    waiting,
     outdated: new Set(
       pods.filter((pod) => needsReplacement(pod, inForce.spec) || isIncomplete(pod, inForce.spec, observed)),
     ),

@@ -209,6 +209,12 @@ export const PROBLEM_KINDS = {
     cost: 'Without its voter file a pod cannot vote. Without its call file, calls end if all pods restart.',
     action: 'Repair the full, slow or read-only disk of dataDir, or replace the pod.',
   },
+  AddressVacant: {
+    severity: 'warning',
+    cost: 'New calls that are sent to that address get no answer, and fail unless their sender tries another address.',
+    action:
+      'Uncordon or repair the node, or make room on it, and a pod returns. Until then, tell the carrier to send only to the addresses at which pods answer, and to accept requests from them. To give the address up, delete the node, or exclude it in spec.nodeSelector.',
+  },
   DrainWaiting: {
     severity: 'warning',
     cost: 'The pod stays. Its cordon, its eviction, or the drain of its node waits, and a node upgrade may time out.',

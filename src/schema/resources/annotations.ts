@@ -84,6 +84,21 @@ export const ANNOTATIONS = {
     meaning:
       'Hash of the fields that the operator applied last. It applies the object again when they change.',
   },
+  nodes: {
+    key: 'sip.rehome.dev/nodes',
+    on: 'Service',
+    by: 'operator',
+    value: 'JSON',
+    meaning:
+      'On the Service of the mesh: a copy of `status.nodes`, from which a restored SipCluster learns its nodes.',
+  },
+  requiredNode: {
+    key: 'sip.rehome.dev/required-node',
+    on: 'Pod',
+    by: 'operator',
+    value: 'name of a node',
+    meaning: 'The remembered node that the pod was created for. Its affinity allows no other.',
+  },
   missedPods: {
     key: 'sip.rehome.dev/missed-pods',
     on: 'Lease',

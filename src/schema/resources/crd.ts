@@ -88,21 +88,12 @@ export const sipClusterDefinition: CustomResourceDefinition = definition({
     { name: 'Pods', type: 'integer', jsonPath: '.spec.replicas' },
     { name: 'Dialogs', type: 'integer', jsonPath: '.status.dialogs' },
     { name: 'Phase', type: 'string', jsonPath: '.status.phase' },
-    { name: 'Applied', type: 'string', jsonPath: '.status.conditions[?(@.type=="Applied")].status' },
-    AGE,
-    ...(['UpToDate', 'Healthy'] as const).map((type): PrinterColumn => ({
-      name: type,
-      type: 'string',
-      jsonPath: `.status.conditions[?(@.type=="${type}")].status`,
-    })),
+    ...['Protected', 'Healthy'].map(conditionColumn),
+    { name: 'Version', type: 'string', jsonPath: '.status.version' },
+    ...['Accepted', 'Applied', 'UpToDate'].map((type) => ({ ...conditionColumn(type), priority: 1 })),
     { name: 'Shards', type: 'integer', jsonPath: '.status.shards', priority: 1 },
-    ...(['Accepted', 'Protected'] as const).map((type): PrinterColumn => ({
-      name: type,
-      type: 'string',
-      priority: 1,
-      jsonPath: `.status.conditions[?(@.type=="${type}")].status`,
-    })),
-    { name: 'Why', type: 'string', jsonPath: '.status.message', priority: 1 },
+    { name: 'Reason', type: 'string', jsonPath: '.status.message' },
+    AGE,
   ],
 });
 
@@ -134,6 +125,10 @@ export const dialogShardDefinition: CustomResourceDefinition = definition({
     { name: 'In Sync', type: 'string', jsonPath: '.status.standbysInSync', priority: 1 },
   ],
 });
+
+function conditionColumn(type: string): PrinterColumn {
+  return { name: type, type: 'string', jsonPath: `.status.conditions[?(@.type=="${type}")].status` };
+}
 
 interface Described {
   kind: string;

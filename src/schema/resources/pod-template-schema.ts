@@ -92,6 +92,17 @@ const variable = object({
   },
 });
 
+const secretReference = object({ name: { schema: objectName, doc: 'Name of the Secret.' } });
+
+/** The name of a Secret, alone or as a PodSpec has it. Both are read as the name. */
+const pullSecret: Schema<string> = {
+  json: { oneOf: [secretReference.json, objectName.json] },
+  read: (given, at) =>
+    isPlainObject(given) ? secretReference.read(given, at)?.name : objectName.read(given, at),
+  sanitise: (given) => objectName.sanitise(isPlainObject(given) ? given['name'] : given),
+  write: (name) => name,
+};
+
 /** Field `podTemplate` of a SipCluster: what its pods have in addition to what the operator sets. */
 export const podTemplate = {
   schema: object({
@@ -121,9 +132,14 @@ export const podTemplate = {
       doc: 'CPU and memory of a pod, in quantities such as 500m and 256Mi.',
       default: {},
     },
+    nodeSelector: {
+      schema: record(labelValue, MAX_ENTRIES),
+      doc: 'Labels that a node must have, in addition to those in `spec.nodeSelector`.',
+      optional: true,
+    },
     affinity: {
       schema: kubernetesObject,
-      doc: 'Scheduling constraints (core/v1 Affinity). By default the pods prefer different nodes and zones.',
+      doc: 'Scheduling constraints (core/v1 Affinity). Unless it has a `podAntiAffinity`, the pods prefer different nodes and zones.',
       optional: true,
     },
     tolerations: {
@@ -148,9 +164,19 @@ export const podTemplate = {
       optional: true,
     },
     imagePullSecrets: {
-      schema: list(objectName, { maxItems: MAX_ENTRIES }),
-      doc: 'Names of the Secrets with the credentials of the image registry.',
+      schema: list(pullSecret, { maxItems: MAX_ENTRIES }),
+      doc: 'The Secrets with the credentials of the image registry, each as `{ name: NAME }` or as its name.',
       default: [],
+    },
+    dnsConfig: {
+      schema: kubernetesObject,
+      doc: 'Additional name servers, search domains and options (core/v1 PodDNSConfig).',
+      optional: true,
+    },
+    hostAliases: {
+      schema: list(kubernetesObject, { maxItems: MAX_ENTRIES }),
+      doc: 'Additional entries of /etc/hosts (core/v1 HostAlias).',
+      optional: true,
     },
     env: {
       schema: list(variable, { maxItems: MAX_ENTRIES, keys: ['name'] }),

@@ -66,10 +66,12 @@ function withoutRules({ properties, ...json }: JsonSchema): StructuralSchema {
 }
 
 /**
- * The schema for a `oneOf`. A value that may be a list or a single entry gets no type, so only the operator checks it.
+ * The schema for a `oneOf`. A value that may be a list or an object, or something else, gets no type, so only the operator checks it.
  */
 function either(forms: readonly Omit<JsonSchema, Changed>[]): StructuralSchema {
-  return forms[0]?.type === 'array' ? { 'x-kubernetes-preserve-unknown-fields': true } : numberOrText(forms);
+  return ['array', 'object'].includes(forms[0]?.type ?? '')
+    ? { 'x-kubernetes-preserve-unknown-fields': true }
+    : numberOrText(forms);
 }
 
 /**

@@ -80,6 +80,17 @@ const clusterPod = object({
   shards: { schema: count, doc: 'Number of shards (DialogShards) that the pod owns.', default: 0 },
 });
 
+const rememberedNode = object({
+  name: { schema: anyText, doc: 'Name of the node.' },
+  addresses: { schema: list(anyText), doc: 'Its addresses that listeners advertise.', default: [] },
+  vacantSince: { schema: time, doc: 'Since when it has had no pod; absent if it has one.', optional: true },
+  triedAt: { schema: time, doc: 'When the last pod was created that could not run there.', optional: true },
+  tries: { schema: count, doc: 'Number of such pods in a row. Each doubles the pause.', optional: true },
+});
+
+/** `status.nodes`. */
+export const rememberedNodeList = list(rememberedNode);
+
 const rosterMember = object({
   pod: {
     schema: anyText,
@@ -172,6 +183,20 @@ const callsLost = object({
   at: { schema: time, doc: 'When the operator learned of the last loss.', default: '' },
 });
 
+const failover = object({
+  pod: { schema: anyText, doc: 'Pod that failed.' },
+  at: { schema: time, doc: 'When its first shard was taken over.' },
+  cause: { schema: cause, doc: 'PodDied or PodRestarted.', default: 'PodDied' },
+  reason: { schema: anyText, doc: 'What the other pods and Kubernetes observed.', default: '' },
+  moved: { schema: count, doc: 'Number of calls that other pods took over.', default: 0 },
+  lost: { schema: count, doc: 'Number of calls that ended because of the failure.', default: 0 },
+  epochs: {
+    schema: record(epoch),
+    doc: 'Per shard, the epoch up to which failovers are counted.',
+    default: {},
+  },
+});
+
 const rollout = object({
   oldPodSteps: {
     schema: count,
@@ -218,6 +243,11 @@ export const sipClusterStatusSchema = object({
     doc: 'What needs attention, or that all pods accept calls.',
     default: '',
   },
+  version: {
+    schema: anyText,
+    doc: 'Version of Rehome that the pods run; several, separated by commas, during an upgrade.',
+    optional: true,
+  },
   replicas: { schema: count, doc: 'Number of existing pods.', default: 0 },
   selector: { schema: anyText, doc: 'Label selector of the pods, for the scale subresource.', default: '' },
   readyReplicas: { schema: count, doc: 'Number of pods that accept calls.', default: 0 },
@@ -231,6 +261,11 @@ export const sipClusterStatusSchema = object({
     schema: list(clusterPod, { keys: ['name'] }),
     doc: 'The pods, each with its phase and the reason for it.',
     default: [],
+  },
+  nodes: {
+    schema: rememberedNodeList,
+    doc: 'The remembered nodes, to which pods return, the oldest first; absent unless a listener advertises an address of its node.',
+    optional: true,
   },
   roster: {
     schema: roster,
@@ -265,6 +300,11 @@ export const sipClusterStatusSchema = object({
   problems: {
     schema: list(clusterProblemSchema),
     doc: 'What is wrong now, worst first; at most 20 entries, and absent if there are none.',
+    optional: true,
+  },
+  lastFailover: {
+    schema: failover,
+    doc: 'The last time that pods took over the shards of a dead pod; absent if they never did.',
     optional: true,
   },
   lastRestart: {
@@ -323,7 +363,11 @@ export type CallMoveStatus = ValueOf<typeof callMove>;
 export type RelocationStatus = ValueOf<typeof relocation>;
 /** Calls of a cluster of which no copy was left. */
 export type CallsLostStatus = ValueOf<typeof callsLost>;
+/** The takeover of all shards of a dead pod. */
+export type FailoverStatus = ValueOf<typeof failover>;
 /** The progress of a rollout. */
 export type RolloutStatus = ValueOf<typeof rollout>;
+/** A node whose address the peers know. */
+export type RememberedNode = ValueOf<typeof rememberedNode>;
 /** A voter in a roster. */
 export type RosterMember = ValueOf<typeof rosterMember>;

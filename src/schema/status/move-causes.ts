@@ -19,7 +19,10 @@ export const MOVE_CAUSES = {
       'Nothing: the pod takes calls again with its new address. If it has none, see the condition ReferencesFound.',
   },
   PodDeleted: { meaning: 'The owner is being deleted.', action: 'Nothing.' },
-  ScaleIn: { meaning: 'The cluster has more pods than `replicas`.', action: 'Nothing.' },
+  ScaleIn: {
+    meaning: 'The cluster has more pods than `replicas`, or a pod gives back a borrowed node.',
+    action: 'Nothing.',
+  },
   TemplateChanged: {
     meaning: 'The owner is being replaced because of a new image or template.',
     action: 'Nothing.',

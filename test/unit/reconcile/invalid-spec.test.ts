@@ -25,6 +25,18 @@ describe('an invalid spec', () => {
     expect(cluster.podNames).toHaveLength(3);
   });
 
+  it('is not up to date, and its correction finishes no rollout', () => {
+    const cluster = settled();
+    const upToDate = () => cluster.status?.conditions.find(({ type }) => type === 'UpToDate');
+    cluster.change({ image: 'rehome:next', shards: -1 });
+    cluster.settle();
+    expect(upToDate()).toMatchObject({ status: 'False', reason: 'SpecInvalid', observedGeneration: 2 });
+    eventCounts(cluster);
+    cluster.change({ image: undefined, shards: 12 });
+    cluster.settle();
+    expect([upToDate()?.status, eventCounts(cluster)]).toEqual(['True', { SpecAccepted: 1 }]);
+  });
+
   it('creates nothing in a new cluster', () => {
     const cluster = settled({ replicas: 0 });
     expect(cluster.podNames).toEqual([]);

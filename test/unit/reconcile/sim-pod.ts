@@ -95,6 +95,11 @@ export function newNode(name: string): ObservedNode {
   };
 }
 
+/** The internal address of a node, from the number in its name. */
+export function addressOfNode(name: string): string {
+  return `10.1.0.${name.replaceAll(/\D/g, '') || 1}`;
+}
+
 /** Whether the pod runs and is not being deleted. */
 export function isStaying(pod: SimPod | undefined): boolean {
   return pod !== undefined && pod.metadata.deletionTimestamp === undefined;

@@ -16,7 +16,7 @@ export interface Affinity {
   };
   nodeAffinity?: {
     requiredDuringSchedulingIgnoredDuringExecution: {
-      nodeSelectorTerms: { matchFields?: { operator: 'NotIn'; values: string[] }[] }[];
+      nodeSelectorTerms: { matchFields?: { operator: 'In' | 'NotIn'; values: string[] }[] }[];
     };
   };
 }
@@ -91,5 +91,7 @@ function weightOf({ affinity }: SimPod, { metadata }: SimPod): number {
 
 function isExcluded({ affinity }: SimPod, node: string): boolean {
   const terms = affinity.nodeAffinity?.requiredDuringSchedulingIgnoredDuringExecution.nodeSelectorTerms ?? [];
-  return terms.some(({ matchFields = [] }) => matchFields.some(({ values }) => values.includes(node)));
+  return terms.some(({ matchFields = [] }) =>
+    matchFields.some(({ operator, values }) => values.includes(node) === (operator === 'NotIn')),
+  );
 }

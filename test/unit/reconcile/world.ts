@@ -9,7 +9,7 @@ import type { Plan, Step, StepOf } from '../../../src/reconcile/step.ts';
 import { SimMesh } from './sim-mesh.ts';
 import { SimObjects } from './sim-objects.ts';
 import { readSpec } from './read-spec.ts';
-import { EARLIER_IMAGE, memberOf, newNode, reportOf, type SimPod } from './sim-pod.ts';
+import { addressOfNode, EARLIER_IMAGE, memberOf, newNode, reportOf, type SimPod } from './sim-pod.ts';
 import { demandsOf, SimScheduler } from './sim-scheduler.ts';
 
 export const TICK_MS = 1000;
@@ -174,6 +174,7 @@ export class SimulatedCluster extends SimObjects {
       spec: pod.manifest.spec,
       nodeName: pod.node,
       podIP: pod.ip,
+      ...(pod.node !== '' && { hostIP: addressOfNode(pod.node) }),
       ended: false,
       phase: pod.broken?.failed === true ? 'Failed' : 'Running',
       ...(pod.broken && { trouble: pod.broken.trouble }),

@@ -30,11 +30,11 @@ export const POLICY_CASES: readonly PolicyCase[] = [
     path: 'podTemplate.serviceAccountName',
     consent: { serviceAccounts: ['billing'] },
   },
-  {
-    spec: { podTemplate: { imagePullSecrets: ['registry'] } },
+  ...['registry', { name: 'registry' }].map((secret) => ({
+    spec: { podTemplate: { imagePullSecrets: [secret] } },
     path: 'podTemplate.imagePullSecrets[0]',
     consent: { secrets: ['registry'] },
-  },
+  })),
   {
     spec: {
       podTemplate: {

@@ -1,5 +1,6 @@
 import type { V1Taint, V1Toleration } from '@kubernetes/client-node';
 import { LABELS } from '../../../src/schema/resources/annotations.ts';
+import { allowsNode } from '../../../src/reconcile/pods/node-affinity.ts';
 import type { Node, Pod } from '../../../src/kube/objects.ts';
 
 /** The node for a pod, or why there is none, in the words of the Kubernetes scheduler. */
@@ -42,12 +43,7 @@ function isReady({ status }: Node): boolean {
 }
 
 function selects({ spec }: Pod, { metadata }: Node): boolean {
-  const required = spec.affinity?.nodeAffinity?.requiredDuringSchedulingIgnoredDuringExecution;
-  // This scheduler honours only the names of nodes to avoid in an affinity.
-  const isExcluded = required?.nodeSelectorTerms.every(({ matchFields = [] }) =>
-    matchFields.some(({ operator, values }) => operator === 'NotIn' && values?.includes(metadata.name)),
-  );
-  if (isExcluded === true) return false;
+  if (!allowsNode({ ...spec.affinity }, metadata)) return false;
   return Object.entries(spec.nodeSelector ?? {}).every(([key, value]) => metadata.labels?.[key] === value);
 }
 

@@ -33,7 +33,7 @@ spec:
   {{- with dig "podTemplate" "imagePullSecrets" list .Values.spec }}
   imagePullSecrets:
     {{- range . }}
-    - name: {{ . | quote }}
+    - {{ kindIs "string" . | ternary (dict "name" .) . | toJson }}
     {{- end }}
   {{- end }}
   securityContext:
@@ -43,7 +43,7 @@ spec:
     runAsUser: {{ int64 . }}
     {{- end }}
     seccompProfile: { type: RuntimeDefault }
-  {{- with .Values.spec.nodeSelector }}
+  {{- with merge dict (.Values.spec.nodeSelector | default dict) (dig "podTemplate" "nodeSelector" dict .Values.spec) }}
   nodeSelector: {{- toYaml . | nindent 4 }}
   {{- end }}
   {{- with dig "podTemplate" "tolerations" list .Values.spec }}

@@ -259,6 +259,15 @@ groups:
           summary: no operator is the leader
           description: Failover continues. Pods are not replaced, and drains and upgrades wait.
           runbook_url: https://github.com/rehome-dev/rehome/blob/main/docs/reference/problems.md#operatorsilent
+      - alert: RehomeOperatorWatchesSilent
+        # The API server sends a bookmark about once a minute, and the operator renews a watch that is silent for 90 s.
+        expr: max by (namespace, job, pod) (rehome_operator_api_silence_seconds) > 120
+        for: 2m
+        labels: { severity: warning }
+        annotations:
+          summary: 'the operator {{ $labels.pod }} hears nothing from the API server'
+          description: Failover continues. The status may be outdated, pods are not replaced, and drains and upgrades wait.
+          runbook_url: https://github.com/rehome-dev/rehome/blob/main/docs/reference/problems.md#rehomeoperatorwatchessilent
       - alert: RehomeOperatorFailing
         expr: sum by (namespace, job, type) (increase(rehome_operator_steps_total{outcome="failed"}[15m])) > 5
         for: 5m

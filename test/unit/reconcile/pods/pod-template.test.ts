@@ -1,4 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
+import { restartHash } from '../../../../src/reconcile/pods/restart-hash.ts';
 import { podOf, specOf } from '../sample-cluster.ts';
 
 describe('the manifest of a pod', () => {
@@ -114,7 +115,7 @@ describe('the manifest of a pod', () => {
     expect(new Set(names).size).toBe(7);
   });
 
-  it('prefers another node, and less strongly another zone, unless the spec has its own affinity', () => {
+  it('prefers another node, and less strongly another zone, unless the spec has its own anti-affinity', () => {
     const terms = podOf(specOf({})).spec.affinity.podAntiAffinity
       .preferredDuringSchedulingIgnoredDuringExecution;
     expect(terms.map(({ podAffinityTerm, weight }) => [podAffinityTerm.topologyKey, weight])).toEqual([
@@ -142,5 +143,51 @@ describe('the manifest of a pod', () => {
     ]);
     const paths = containers[0]?.volumeMounts?.map(({ mountPath }) => mountPath);
     expect(paths).toContain('/etc/rehome/credentials/trunk');
+  });
+});
+
+describe('blocks that are pasted from a PodSpec', () => {
+  const specWith = (podTemplate: object) => podOf(specOf({ podTemplate })).spec;
+
+  it('reach the pod as they are', () => {
+    const pasted = {
+      nodeSelector: { pool: 'sip' },
+      imagePullSecrets: [{ name: 'registry' }],
+      dnsConfig: { options: [{ name: 'ndots', value: '1' }] },
+      hostAliases: [{ ip: '192.0.2.10', hostnames: ['carrier.example'] }],
+    };
+    expect(specWith(pasted)).toMatchObject(pasted);
+  });
+
+  it('replace no pod if they only respell the spec', () => {
+    const [pool, disk] = [{ pool: 'sip' }, { disk: 'ssd' }];
+    const own = specOf({
+      nodeSelector: { ...pool, ...disk },
+      podTemplate: { imagePullSecrets: ['registry'] },
+    });
+    const pasted = specOf({
+      nodeSelector: pool,
+      podTemplate: { nodeSelector: disk, imagePullSecrets: [{ name: 'registry' }] },
+    });
+    expect(restartHash(pasted)).toBe(restartHash(own));
+  });
+
+  it('keep the default spreading beside a nodeAffinity', () => {
+    const nodeAffinity = { preferredDuringSchedulingIgnoredDuringExecution: [] };
+    expect(specWith({ affinity: { nodeAffinity } }).affinity).toEqual({
+      ...specWith({}).affinity,
+      nodeAffinity,
+    });
+  });
+
+  it.each([
+    [{ podTemplate: { affinity: { nodeAfinity: {} } } }, 'podTemplate.affinity.nodeAfinity'],
+    [{ podTemplate: { imagePullSecrets: [{ nmae: 'a' }] } }, 'podTemplate.imagePullSecrets[0].nmae'],
+    [
+      { nodeSelector: { pool: 'a' }, podTemplate: { nodeSelector: { pool: 'b' } } },
+      'podTemplate.nodeSelector.pool',
+    ],
+  ])('are refused at the place of a mistake: %j', (written, path) => {
+    expect(() => specOf(written)).toThrow(path);
   });
 });

@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import { avoidingNodes } from '../../../../src/reconcile/pods/node-affinity.ts';
+import { withNodeChoice } from '../../../../src/reconcile/pods/node-affinity.ts';
 import { checkPlan } from '../invariants.ts';
 import { eventCounts, settled } from '../settled.ts';
 import type { SimulatedCluster } from '../world.ts';
@@ -141,7 +141,7 @@ describe('the affinity of the new pod', () => {
   it('excludes nodes in addition to every term of the user', () => {
     const terms = [{ matchExpressions: [{ key: 'a', operator: 'Exists' }] }, { matchFields: [1] }];
     const given = { nodeAffinity: { [required]: { nodeSelectorTerms: terms } }, podAffinity: {} };
-    expect(avoidingNodes(given, ['n1'])).toEqual({
+    expect(withNodeChoice(given, { avoided: ['n1'] })).toEqual({
       nodeAffinity: {
         [required]: {
           nodeSelectorTerms: [{ ...terms[0], matchFields: others }, { matchFields: [1, ...others] }],
@@ -149,6 +149,6 @@ describe('the affinity of the new pod', () => {
       },
       podAffinity: {},
     });
-    expect(avoidingNodes(given, [])).toBe(given);
+    expect(withNodeChoice(given, {})).toBe(given);
   });
 });

@@ -130,7 +130,7 @@ describe('the place of an evicted pod', () => {
       'edge-1,edge-2,operator.cluster-uid',
     ]);
     expect(protection(cluster)).toMatchObject({ status: 'False', reason: 'VotersMissing' });
-    expect(cluster.status.problems.map(({ kind }) => kind)).toEqual(['VotersMissing']);
+    expect(cluster.status.problems.map(({ kind }) => kind)).toEqual(['VotersMissing', 'AddressVacant']);
     cluster.node('n1').unschedulable = false;
     expect(rostersIn(cluster, 15).slice(1)).toEqual([
       'edge-1,edge-2,edge-3,operator.cluster-uid',
