@@ -73,12 +73,26 @@ export function objectsIn(document: YamlDocument, file: string): WrittenObject[]
   const { kind, items } = fields;
   if (kind === 'List' && Array.isArray(items))
     return items.flatMap((_item, index) => objectsIn(itemOf(document, index), file));
+  if (isChartValues(fields))
+    throw errorAt(
+      file,
+      1,
+      `these are values for the Helm chart, so render them first: helm template RELEASE helm/rehome-cluster -n NAMESPACE --no-hooks -f ${file} | rehome plan -f -`,
+    );
   const problem = missingField(fields) ?? unknownKind(fields);
   if (problem !== undefined) throw errorAt(file, lineOf(problem.path), `${problem.path} ${problem.message}`);
   const spec = SPECS.get(String(kind));
   const object =
     spec === undefined ? value : cleanSpelling(value, typed, { type: 'object', properties: { spec } });
   return [{ object: object as KubeObject, file, lineOf }];
+}
+
+function isChartValues(fields: Record<string, unknown>): boolean {
+  const has = (key: string): boolean => key in fields;
+  return (
+    !['apiVersion', 'kind', 'metadata'].some(has) &&
+    ['spec', 'image', 'autoscaling', 'mediaRelays', 'voter'].some(has)
+  );
 }
 
 function itemOf({ value, typed, lineOf }: YamlDocument, index: number): YamlDocument {

@@ -1,6 +1,7 @@
 import { ignoring } from '../../kube/api.ts';
-import { SIP_CLUSTERS } from '../../kube/kinds.ts';
+import { NODES, SIP_CLUSTERS } from '../../kube/kinds.ts';
 import { ManifestError, readManifest } from '../../kube/manifest.ts';
+import { trimNode } from '../../operator/trimmed-objects.ts';
 import type { KubeObject } from '../../schema/resources/object-type.ts';
 import { parseSipClusterSpec, type SipCluster } from '../../schema/resources/sip-cluster.ts';
 import type { Session } from '../console-context.ts';
@@ -17,7 +18,7 @@ export function clustersInFile(file: string): KubeObject[] {
   });
 }
 
-/** The SipClusters that these objects would replace in a running cluster. Rejects with KubeError. */
+/** The SipClusters that these objects would replace in a running cluster, and its nodes if they may be read. Rejects with KubeError. */
 export async function clustersInForce(
   { api }: Session,
   objects: readonly KubeObject[],
@@ -27,7 +28,15 @@ export async function clustersInForce(
     .map(({ metadata: { name, namespace = 'default' } }) =>
       api.get(SIP_CLUSTERS, { namespace, name }).catch(ignoring('NotFound')),
     );
-  return (await Promise.all(found)).filter((cluster) => cluster !== undefined);
+  const clusters = (await Promise.all(found)).filter((cluster) => cluster !== undefined);
+  const hasNodes = clusters.some(({ status }) => status?.nodes !== undefined);
+  const nodes = hasNodes ? await api.list(NODES, { trim: trimNode }).catch(ignoring('Forbidden')) : undefined;
+  return [...clusters, ...(nodes?.items ?? [])];
+}
+
+/** The SipClusters that `kubectl get` has printed. Their status has the spec in force. */
+export function exportedClusters(objects: readonly KubeObject[]): KubeObject[] {
+  return objects.filter(isCluster).filter(({ status }) => status?.specInForce !== undefined);
 }
 
 function isCluster(object: KubeObject): object is SipCluster {

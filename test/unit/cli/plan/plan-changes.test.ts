@@ -169,3 +169,59 @@ describe('rehome plan with config files', () => {
     expect((await run(['-f', file('one.yaml', CONFIG)])).stdout).toContain('no problems');
   });
 });
+
+describe('rehome plan for a cluster on the addresses of its nodes', () => {
+  const listeners = [{ ...SPEC.listeners[0], advertise: { from: 'HostIP' } }];
+  const onNodes = (changes: object = {}) => manifest({ hostNetwork: true, listeners, ...changes });
+  const nodes = [1, 2, 3].map((number) => ({ name: `n${number}`, addresses: [`10.1.0.${number}`] }));
+  const status = { specInForce: { generation: 1, json: JSON.stringify(onNodes().spec) }, nodes };
+
+  it.each([
+    [{ replicas: 2 }, 'that came last are given up: 10.1.0.3 (node n3). The Event NodeForgotten'],
+    [{ replicas: 4 }, 'add addresses of further nodes. The Event NodeRemembered'],
+    [{ nodeSelector: { pool: 'sip' } }, 'If the spec no longer allows a node'],
+    [{ hostNetwork: false, listeners: SPEC.listeners }, 'The addresses of all nodes are given up'],
+  ])('says what %j does to them', async (changes, sentence) => {
+    expect((await run(['-f', file('edited.yaml', { ...onNodes(changes), status })])).stdout).toContain(
+      sentence,
+    );
+  });
+
+  it('names the node that a new selector excludes, if it knows the nodes', async () => {
+    const items = nodes.map(({ name }) => ({
+      apiVersion: 'v1',
+      kind: 'Node',
+      metadata: { name, labels: { pool: name === 'n2' ? 'web' : 'sip' } },
+      spec: {},
+    }));
+    const edited = { ...onNodes({ podTemplate: { nodeSelector: { pool: 'sip' } } }), status };
+    const { stdout } = await run(['-f', file('all.yaml', { kind: 'List', items: [edited, ...items] })]);
+    expect(stdout).toContain('The spec no longer allows 10.1.0.2 (node n2), so');
+  });
+
+  it('says nothing about addresses for a rollout, or for a cluster with pod addresses', async () => {
+    const outputs = [
+      await compare(onNodes(), onNodes({ image: 'rehome:next' })),
+      await compare(manifest(), manifest({ replicas: 2 })),
+    ];
+    for (const { stdout } of outputs) expect(stdout).not.toContain('address');
+  });
+
+  it('takes the output of kubectl get, and shows no steps for it', async () => {
+    const path = file('got.yaml', {
+      ...onNodes(),
+      status: { ...status, pods: [{ name: 'edge-0', uid: 'a' }] },
+    });
+    expect(await run(['-f', path])).toMatchObject({
+      code: 0,
+      stdout: `SipCluster edge: no changes\n${path}: no problems\n`,
+    });
+  });
+
+  it('says how to render the values of the chart', async () => {
+    const { stderr } = await run(['-f', 'examples/helm-values.yaml']);
+    expect(stderr).toContain(
+      'helm/rehome-cluster -n NAMESPACE --no-hooks -f examples/helm-values.yaml | rehome plan -f -',
+    );
+  });
+});
