@@ -10,7 +10,7 @@ import { removeNamespace } from './e2e-cluster.ts';
 import { helm, kubectlWith, listObjects, tryKubectl } from './kubectl.ts';
 import { nodesCan, runOnNode, workerNodes } from './nodes.ts';
 import { installOperator } from './operator-release.ts';
-import { OutsidePeers, withHostPorts } from './outside-peers.ts';
+import { installAsInReadme, OutsidePeers, withHostPorts } from './outside-peers.ts';
 import { mustRun } from './run-command.ts';
 
 const NAMESPACE = 'rehome-e2e-helm-values';
@@ -40,8 +40,7 @@ describe.each([
       peers = await OutsidePeers.open();
       const file = join(folder, 'values.yaml');
       writeFileSync(file, adapted(peers.values()));
-      const command = /^helm (install .*) examples\/helm-values\.yaml$/m.exec(readFile('README.md'))[1];
-      await helm(...command.replace('telephony', NAMESPACE).split(' '), file);
+      await installAsInReadme(NAMESPACE, file);
       await until(isSettled, WITHIN_MS, 'three settled pods');
     }, TIMEOUT_MS);
 

@@ -6,6 +6,7 @@ import { mustRun } from './run-command.ts';
 import { readSettings, type NodeCommand } from './settings.ts';
 
 const COMMAND_MS = 120_000;
+const LOAD_MS = 300_000;
 /** Kubernetes marks a silent node as unready after 50 s (node-monitor-grace-period) and the interval between two checks. */
 const NOTICED_WITHIN_SECONDS = 180;
 
@@ -50,6 +51,29 @@ export function runOnNode(node: string, script: string): Promise<string> {
 export async function nodeReady(node: string, ready: boolean): Promise<void> {
   const waited = ready ? 'condition=Ready' : 'condition=Ready=Unknown';
   await kubectlWait(NOTICED_WITHIN_SECONDS, `node/${node}`, `--for=${waited}`);
+}
+
+/** Loads the archives of the settings into all nodes. */
+export async function loadImages(): Promise<void> {
+  const { archives, load } = readSettings();
+  for (const archive of archives)
+    await mustRun('bash', ['-c', load.replaceAll('{}', archive)], { timeoutMs: LOAD_MS });
+}
+
+/** Adds the spare nodes of the settings to the cluster. */
+export async function startSpareNodes(): Promise<void> {
+  const { spareNodes } = readSettings();
+  for (const node of spareNodes) await doToNode('start', node);
+  await loadImages();
+  for (const node of spareNodes) await nodeReady(node, true);
+}
+
+/** Removes them again, since the other tests count on three nodes. */
+export async function stopSpareNodes(): Promise<void> {
+  for (const node of readSettings().spareNodes) {
+    await doToNode('kill', node);
+    await kubectl('delete', 'node', node, '--ignore-not-found');
+  }
 }
 
 export function addressOfNode(node) {

@@ -11,8 +11,8 @@ const CHART = 'helm/rehome-operator';
 const READY_WITHIN_SECONDS = 120;
 
 /** Installs the operator for all namespaces, if it is not there as it should be, and waits until one leads. */
-export async function installOperator(): Promise<void> {
-  const { repository, tag } = imageParts(readSettings().image);
+export async function installOperator(image: string = readSettings().image): Promise<void> {
+  const { repository, tag } = imageParts(image);
   await helm(
     'upgrade',
     '--install',

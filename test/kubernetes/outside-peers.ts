@@ -2,6 +2,7 @@ import { readFile } from '../../scripts/repository.ts';
 import { hostPort } from '../../workbench/phones/phone-address.ts';
 import { Phone } from '../../workbench/phones/phone.ts';
 import { until } from '../../workbench/until.ts';
+import { helm, kubectl } from './kubectl.ts';
 import { addressOfNode, addressTowards, workerNodes } from './nodes.ts';
 import { imageParts, readSettings } from './settings.ts';
 
@@ -11,16 +12,27 @@ const WITHIN_MS = 150_000;
 export const withHostPorts = (text) =>
   text.replace('  hostNetwork: true\n', '').replace(/^( +)advertise:/gm, '$1hostPort: true\n$&');
 
+/** Prepares a namespace and installs a cluster with the commands of the README, and with the values in a file. */
+export async function installAsInReadme(namespace: string, file: string): Promise<void> {
+  const readme = readFile('README.md').replaceAll('telephony', namespace);
+  for (const [, command] of readme.matchAll(/^kubectl ((?:create|label) namespace \S+(?: \S+)?)/gm))
+    await kubectl(...command.split(' '));
+  await helm(.../^helm (install .*) examples\/helm-values\.yaml$/m.exec(readme)[1].split(' '), file);
+}
+
 /** The carrier and the two PBXs of examples/helm-values.yaml, on this machine. A call is a pair of ends; the first hangs up. */
 export class OutsidePeers {
   /** The addresses of the nodes. */
   readonly nodes: string[];
+  /** The addresses to which they send new calls. */
+  known: string[];
   readonly #carrier: Phone;
   readonly #pbxs: Phone[];
   #placed = 0;
 
   private constructor(nodes: string[], [carrier, ...pbxs]: Phone[]) {
     this.nodes = nodes;
+    this.known = nodes;
     this.#carrier = carrier;
     this.#pbxs = pbxs;
   }
@@ -45,11 +57,11 @@ export class OutsidePeers {
       .replace(/10\.0\.0\.2([12])/g, (_, number) => `'${hostPort(this.#pbxs[number - 1].local)}'`);
   }
 
-  /** Places four calls through each node: in each direction, one for each side to hang up. */
+  /** Places four calls through each known address: in each direction, one for each side to hang up. */
   async placeCalls() {
     const [carrier, pbxs] = [this.#carrier, this.#pbxs];
     const calls = [];
-    for (const address of this.nodes)
+    for (const address of this.known)
       for (const from of [carrier, pbxs[0], carrier, pbxs[1]]) {
         const name = `call-${this.#placed++}`;
         const caller = from.place({ address, port: from === carrier ? 5060 : 5070 }, name);

@@ -19,6 +19,8 @@ export interface Settings {
    * that need the command.
    */
   node: Readonly<Record<NodeCommand, string>>;
+  /** Nodes that are off, and that one test file starts for itself; none skips it. */
+  spareNodes: readonly string[];
   kubectl: string;
   helm: string;
 }
@@ -31,6 +33,10 @@ export function readSettings(
   environment: Readonly<Record<string, string | undefined>> = process.env,
 ): Settings {
   const text = (name: string, usual = ''): string => environment[name] ?? usual;
+  const list = (name: string): string[] =>
+    text(name)
+      .split(',')
+      .filter((each) => each !== '');
   if (text('KUBECONFIG') === '')
     throw new Error('KUBECONFIG does not name a cluster (test/kubernetes/README.md)');
   const settings: Settings = {
@@ -39,9 +45,7 @@ export function readSettings(
     lastImage: text('REHOME_E2E_LAST_IMAGE'),
     relayImage: text('REHOME_E2E_RELAY_IMAGE'),
     serverImage: text('REHOME_E2E_SERVER_IMAGE'),
-    archives: text('REHOME_E2E_ARCHIVES')
-      .split(',')
-      .filter((each) => each !== ''),
+    archives: list('REHOME_E2E_ARCHIVES'),
     load: text('REHOME_E2E_LOAD'),
     node: {
       kill: text('REHOME_E2E_NODE_KILL'),
@@ -52,6 +56,7 @@ export function readSettings(
       restoreMtu: text('REHOME_E2E_NODE_RESTORE_MTU'),
       exec: text('REHOME_E2E_NODE_EXEC'),
     },
+    spareNodes: list('REHOME_E2E_SPARE_NODES'),
     kubectl: text('REHOME_E2E_KUBECTL', 'kubectl'),
     helm: text('REHOME_E2E_HELM', 'helm'),
   };

@@ -23,11 +23,13 @@ interface Shown {
 }
 
 // A block that begins with `listeners` or `targets` is from a config file, which static-recipes.test.ts checks.
-// One with `patches` is for Kustomize, and one with `data` for Argo CD.
+// One with `patches` is for Kustomize, one with `data` for Argo CD, and a Certificate for cert-manager.
 const shown = PAGES.flatMap((page) =>
-  [...readFile(page).matchAll(/^```yaml\n(?!listeners:|targets:|patches:|data:)([\s\S]*?)^```$/gm)].map(
-    ([, text = '']): [page: string, document: Shown] => [page, parse(text) as Shown],
-  ),
+  [
+    ...readFile(page).matchAll(
+      /^```yaml\n(?!listeners:|targets:|patches:|data:|apiVersion: cert-manager)([\s\S]*?)^```$/gm,
+    ),
+  ].map(([, text = '']): [page: string, document: Shown] => [page, parse(text) as Shown]),
 );
 
 test.each(['README.md', 'docs/start/install-kubernetes.md'])(
