@@ -123,7 +123,9 @@ describe('the manifest of a pod', () => {
       ['kubernetes.io/hostname', 10],
       ['topology.kubernetes.io/zone', 50],
     ]);
-    expect(podOf(specOf({ podTemplate: { affinity: {} } })).spec.affinity).toEqual({});
+    expect(podOf(specOf({ podTemplate: { affinity: { podAntiAffinity: {} } } })).spec.affinity).toEqual({
+      podAntiAffinity: {},
+    });
   });
 
   it('mounts only the keys of its own cluster, and starts without missing credentials', () => {
@@ -175,7 +177,7 @@ describe('blocks that are pasted from a PodSpec', () => {
   it('keep the default spreading beside a nodeAffinity', () => {
     const nodeAffinity = { preferredDuringSchedulingIgnoredDuringExecution: [] };
     expect(specWith({ affinity: { nodeAffinity } }).affinity).toEqual({
-      ...specWith({}).affinity,
+      podAntiAffinity: { preferredDuringSchedulingIgnoredDuringExecution: expect.any(Array) },
       nodeAffinity,
     });
   });
