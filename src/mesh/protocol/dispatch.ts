@@ -93,6 +93,7 @@ export class Dispatch {
     peer.heldShards = new Set(message.positions.map((position) => position.shard));
     const positions = new Map(message.positions.map((position) => [position.shard, position]));
     for (const state of this.#core.shards.values()) streams.resume(state, peer, positions.get(state.shard));
+    this.#core.emit({ kind: 'linked', pod: peer.pod });
     membership.reportLiveness(peer);
     this.#core.wakeAt(this.#core.nowMs);
   }

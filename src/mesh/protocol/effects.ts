@@ -105,6 +105,8 @@ export type MeshEffect =
   | { kind: 'removed'; by: string; roster: number }
   /** A peer is alive or dead in this pod's view. */
   | { kind: 'member'; pod: string; alive: boolean; reason: string; isIsolated?: boolean }
+  /** A new stream with a peer takes payloads. Those on an earlier one may be lost. */
+  | { kind: 'linked'; pod: string }
   /** The stream with a peer carries nothing although its probes arrive, or works again. */
   | { kind: 'stream'; pod: string; isStuck: boolean }
   /** Something to log and count. */

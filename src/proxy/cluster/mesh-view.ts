@@ -46,10 +46,12 @@ export class MeshView {
   readonly #standbys = new Map<string, number>();
   readonly #remoteCopies = new Map<string, RemoteCopies>();
   readonly #alive = new Set<string>();
+  readonly #dead = new Set<string>();
   readonly #stuck = new Set<string>();
   readonly #everAlive = new Set<string>();
   readonly #aliveListeners: (() => void)[] = [];
   readonly #deathListeners: ((pod: string) => void)[] = [];
+  readonly #linkListeners: ((pod: string) => void)[] = [];
   readonly #streamListeners: (() => void)[] = [];
   readonly #deaths = new Map<string, number>();
   /** Resolves when the cluster has given this pod up. */
@@ -96,6 +98,9 @@ export class MeshView {
         if (this.#isIsolated && effect.isIsolated !== true) this.#isolations++;
         this.#isIsolated = effect.isIsolated === true;
         this.#updateMember(effect.pod, effect.alive);
+        return;
+      case 'linked':
+        for (const listener of this.#linkListeners) listener(effect.pod);
         return;
       case 'stream':
         this.#updateStream(effect.pod, effect.isStuck);
@@ -225,6 +230,11 @@ export class MeshView {
     this.#deathListeners.push(listener);
   }
 
+  /** Calls `listener` whenever a pod or witness may have missed messages: it has a new stream, or is reported alive. */
+  onLink(listener: (pod: string) => void): void {
+    this.#linkListeners.push(listener);
+  }
+
   /** Calls `listener` whenever a stream gets stuck or works again. */
   onStream(listener: () => void): void {
     this.#streamListeners.push(listener);
@@ -232,6 +242,11 @@ export class MeshView {
 
   isAlive(pod: string): boolean {
     return this.#alive.has(pod);
+  }
+
+  /** Whether a pod or witness was last reported dead. */
+  isDead(pod: string): boolean {
+    return this.#dead.has(pod);
   }
 
   /** Whether messages to or from a pod do not arrive, although its probes do. */
@@ -344,15 +359,19 @@ export class MeshView {
   }
 
   #updateMember(pod: string, isAlive: boolean): void {
+    if (isAlive) this.#dead.delete(pod);
+    else this.#dead.add(pod);
     if (this.#alive.delete(pod) && !isAlive) {
       this.#deaths.set(pod, this.deathsOf(pod) + 1);
       for (const listener of this.#deathListeners) listener(pod);
     }
+    if (!isAlive) return;
     // Witnesses are members, but take no messages of endpoints.
-    if (!isAlive || this.#mesh.report().members.find((member) => member.pod === pod)?.role !== 'proxy')
-      return;
-    this.#alive.add(pod);
-    this.#everAlive.add(pod);
-    for (const listener of this.#aliveListeners) listener();
+    if (this.#mesh.report().members.find((member) => member.pod === pod)?.role === 'proxy') {
+      this.#alive.add(pod);
+      this.#everAlive.add(pod);
+      for (const listener of this.#aliveListeners) listener();
+    }
+    for (const listener of this.#linkListeners) listener(pod);
   }
 }

@@ -36,6 +36,7 @@ const COUNTS_ONLY: ReadonlySet<ProgramEffect['kind']> = new Set<ProgramEffect['k
   'acknowledged',
   'payload',
   'expired',
+  'linked',
   'merged',
   'remoteCopies',
 ]);
