@@ -1,19 +1,14 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { Sites } from '../base/sites.ts';
-import type { MeshView } from '../cluster/mesh-view.ts';
-import type { PodMessenger } from '../cluster/pod-messenger.ts';
+import { AnnouncedValue, type AnnouncementParts } from '../cluster/announced-value.ts';
 import type { RelayNote } from '../cluster/pod-message.ts';
 import type { SiteReach } from '../cluster/reach/site-reach.ts';
 import type { RelayAddress } from '../../dialog/record/relay-address.ts';
 
-/** Unchanged notes are sent again after this many rounds of pings. */
-const REPEAT_ROUNDS = 4;
 /** Commands that wait for a silent site: how many are kept, and how many its pods get in one round. */
 const POSTPONED = { most: 20_000, perRound: 100 };
 
-export interface RemoteRelaysParts {
-  readonly mesh: MeshView;
-  readonly messenger: PodMessenger;
+export interface RemoteRelaysParts extends AnnouncementParts {
   readonly siteReach: SiteReach;
   readonly sites: Sites;
 }
@@ -22,27 +17,30 @@ export interface RemoteRelaysParts {
 export class RemoteRelays {
   readonly #parts: RemoteRelaysParts;
   /** The working relays that each pod of another site has last reported. */
-  readonly #heard = new Map<string, readonly RelayNote[]>();
+  readonly #heard: AnnouncedValue<'relays', readonly RelayNote[]>;
   /** The commands that wait until a silent site is heard again, by site. */
   readonly #postponed = new Map<string, (() => void)[]>();
-  #sent: readonly RelayNote[] = [];
-  #rounds = 0;
+  #notes: RelayNote[] = [];
   #changes = 0;
   /** Which sites were gone or drained in the last round. */
   #states = '';
 
   constructor(parts: RemoteRelaysParts) {
     this.#parts = parts;
+    this.#heard = new AnnouncedValue(parts, 'relays', {
+      own: () => ({ kind: 'relays', notes: this.#notes }),
+      read: ({ notes }, pod): readonly RelayNote[] => {
+        if (!isDeepStrictEqual(this.#heard.of(pod), notes)) this.#changes++;
+        return notes;
+      },
+      isWith: (pod) => !parts.siteReach.isNear(pod),
+      validMs: Infinity,
+    });
   }
 
   /** Grows whenever calls may have to leave a relay of another site. */
   get changes(): number {
     return this.#changes;
-  }
-
-  learn(pod: string, notes: readonly RelayNote[]): void {
-    if (!isDeepStrictEqual(this.#heard.get(pod), notes)) this.#changes++;
-    this.#heard.set(pod, notes);
   }
 
   /** Calls `command` when the silent site of a relay is heard again. */
@@ -54,17 +52,15 @@ export class RemoteRelays {
 
   /** To be called after each round of pings, with the working relays of this site. */
   round(notes: RelayNote[]): void {
-    const { mesh, messenger, sites, siteReach } = this.#parts;
+    const { sites, siteReach } = this.#parts;
     const states = sites.all
       .map((site) => [siteReach.isGone({ site }), siteReach.isDrained({ site })])
       .join();
     if (states !== this.#states) this.#changes++;
     this.#states = states;
-    for (const pod of this.#heard.keys()) if (!mesh.isAlive(pod)) this.#heard.delete(pod);
     this.#catchUp();
-    if (this.#rounds++ % REPEAT_ROUNDS !== 0 && isDeepStrictEqual(notes, this.#sent)) return;
-    this.#sent = notes;
-    for (const pod of siteReach.remotePods()) messenger.send(pod, { kind: 'relays', notes });
+    this.#notes = notes;
+    this.#heard.update();
   }
 
   /** Whether a relay of another site works. A short silence of the site changes nothing; undefined if no pod there can say it. */
@@ -73,7 +69,7 @@ export class RemoteRelays {
     if (siteReach.isPartitioned(relay)) return siteReach.isGone(relay) ? undefined : true;
     const pods = siteReach.podsAt(relay);
     if (pods.length === 0) return undefined;
-    return !pods.some((pod) => this.#heard.has(pod)) || this.find(target, relay) !== undefined;
+    return !pods.some((pod) => this.#heard.of(pod)) || this.find(target, relay) !== undefined;
   }
 
   find(target: string, { address, port, site = '' }: RelayAddress): RelayNote | undefined {
@@ -89,14 +85,14 @@ export class RemoteRelays {
   /** Runs some postponed commands of each site from which notes arrive again, which shows that a stream to it is open. */
   #catchUp(): void {
     for (const [site, commands] of this.#postponed) {
-      if (!this.#parts.siteReach.podsAt({ site }).some((pod) => this.#heard.has(pod))) continue;
+      if (!this.#parts.siteReach.podsAt({ site }).some((pod) => this.#heard.of(pod))) continue;
       for (const command of commands.splice(0, POSTPONED.perRound)) command();
       if (commands.length === 0) this.#postponed.delete(site);
     }
   }
 
   #notesOf(site: string, target: string): RelayNote[] {
-    const notes = this.#parts.siteReach.podsAt({ site }).flatMap((pod) => this.#heard.get(pod) ?? []);
+    const notes = this.#parts.siteReach.podsAt({ site }).flatMap((pod) => this.#heard.of(pod) ?? []);
     return notes.filter((note) => note.target === target);
   }
 }

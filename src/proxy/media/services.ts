@@ -27,9 +27,6 @@ export function buildMedia(given: Given, direct: RelayChannel): MediaServices {
   inbox.on('relayCommand', client.pass.bind(client));
   inbox.on('relayReply', client.replied.bind(client));
   const remoteRelays = new RemoteRelays(given);
-  inbox.on('relays', (from, { notes }) => {
-    remoteRelays.learn(from, notes);
-  });
   const relays = new MediaRelays(runtime, { ...given, remoteRelays, client });
   const replace = (): void => {
     relays.replace(live.current.targets);
