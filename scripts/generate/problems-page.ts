@@ -1,11 +1,11 @@
-import { PROBLEM_KINDS, type KindOfProblem } from '../../src/schema/reports/problem-kinds.ts';
+import { kindOfReason, KINDS, type KindOfProblem } from '../../src/schema/reports/problem-kinds.ts';
 import { EVENT_REASONS } from '../../src/schema/status/event-reasons.ts';
 import { MOVE_CAUSES } from '../../src/schema/status/move-causes.ts';
 import {
   CLUSTER_CONDITIONS,
-  CONDITION_REASONS,
+  OTHER_REASONS,
+  REASONS_AT_REST,
   SHARD_CONDITIONS,
-  type ConditionReason,
 } from '../../src/schema/status/reasons.ts';
 import { WAIT_REASONS } from '../../src/schema/status/wait-reasons.ts';
 import { alertRules, entryOf, type AlertRule } from './alert-rules.ts';
@@ -27,7 +27,7 @@ Look up a name from \`rehome status\`, an alert, a CDR, \`kubectl describe\` or 
 
 const PROBLEMS = `## Problems
 
-A pod looks for these every two seconds, and opens the files of its config every ten. The operator adds some of the [reasons of conditions](#reasons-of-conditions).
+A pod looks for these every two seconds, and opens the files of its config every ten. The operator adds the problems from [NoPodReady](#nopodready) on.
 If a condition or an alert reports the same fault as a problem, the entry of the problem names it.
 
 - A replacement is planned if the pod has announced its stop, as after SIGTERM. It counts as planned for three minutes, unless another pod is down.
@@ -39,37 +39,10 @@ const CONDITIONS = `\`kubectl describe sipcluster NAME\` shows each condition wi
 \`Moving\`, \`Reconciling\`, \`Stalled\` and \`SiteDrained\` are normally False.
 `;
 
-/** Reasons of conditions that need no action. */
-export const AT_REST: readonly ConditionReason[] = [
-  'AsDesired',
-  'MovingShards',
-  'RehomingCalls',
-  'NothingMoves',
-  'RollingOut',
-  'SiteInService',
-  'OwnedAbroad',
-];
-
-/** The reasons of conditions that report the same fault as a problem, and share its entry. */
-export const SAME_FAULT: Readonly<Partial<Record<ConditionReason, keyof typeof PROBLEM_KINDS>>> = {
-  MajorityLost: 'NoMajority',
-  ShardsUnowned: 'ShardsOutOfService',
-  NoOwner: 'ShardsOutOfService',
-  StandbysMissing: 'NoCopy',
-  RemoteCopyMissing: 'NoRemoteCopy',
-  RegistrationMissing: 'TargetUnregistered',
-  TlsHandshakeFailed: 'TlsFailing',
-  MediaRelayUnavailable: 'RelayDown',
-  NumberTableRefused: 'TableRefused',
-  MovesHeld: 'MovesHeld',
-};
-
 type Words = Readonly<Record<string, Record<'meaning' | 'action', string>>>;
 
 /** The generated lines of entries, by their heading. */
 type Entries = ReadonlyMap<string, readonly string[]>;
-
-const REASONS = Object.keys(CONDITION_REASONS) as ConditionReason[];
 
 /** Returns docs/reference/problems.md, generated from the tables in src/schema, the alerts, and the text that its entries have now. */
 export function problemsPage(): string {
@@ -81,11 +54,11 @@ export function problemsPage(): string {
       return `${[`### ${name}`, list, writtenTextOf(page, name)].join('\n\n').trimEnd()}\n`;
     });
   const alone = rules.filter((rule) => entryOf(rule) === rule.alert.toLowerCase());
-  const atRest = Object.fromEntries(AT_REST.map((reason) => [reason, CONDITION_REASONS[reason]]));
+  const atRest = Object.entries(REASONS_AT_REST).map(([reason, meaning]) => [`\`${reason}\``, meaning]);
   return [
     INTRO,
     PROBLEMS,
-    ...entries(problemEntries()),
+    ...entries(new Map([...KINDS].map(([kind, problem]) => [kind, problemFacts(problem)]))),
     '## Other alerts\n\nThese alerts belong to no single problem or reason.\n',
     ...entries(new Map(alone.map(({ alert }) => [alert, []]))),
     '## Reasons why a pod may not leave\n',
@@ -96,9 +69,11 @@ export function problemsPage(): string {
     '## Conditions of a DialogShard\n',
     wordTable('condition', SHARD_CONDITIONS),
     '## Reasons of conditions\n\nThese reasons need no action:\n',
-    wordTable('reason', atRest),
-    `A condition with any other reason needs attention. Those reasons have their own entry below, or share that of a problem: ${sharedReasons()}.\n`,
-    ...entries(reasonEntries()),
+    markdownTable(['reason', 'meaning'], atRest),
+    `A condition with any other reason needs attention. Those reasons have their own entry below, or are those of a problem: ${sharedReasons()}.\n`,
+    ...entries(
+      new Map(Object.entries(OTHER_REASONS).map(([name, text]) => [name, [`- **Meaning:** ${text}`]])),
+    ),
     '## Reasons of Events\n',
     eventTable(),
     '## Causes of a move\n',
@@ -113,29 +88,16 @@ export function writtenTextOf(page: string, name: string): string {
   return entry.replace(/^\n(?:- \*\*.*\n)*/, '').trim();
 }
 
-function problemEntries(): Entries {
-  const kinds = Object.entries<KindOfProblem>(PROBLEM_KINDS);
-  return new Map(kinds.map(([kind, problem]) => [kind, problemFacts(kind, problem)]));
-}
-
-function problemFacts(kind: string, problem: KindOfProblem): string[] {
-  const { action, alwaysHalts, cost, otherwise, severity } = problem;
+function problemFacts(problem: KindOfProblem): string[] {
+  const { action, alwaysHalts, condition, cost, otherwise, severity } = problem;
   const halts =
     ' It halts a [rollout](../operate/kubernetes.md#when-a-change-is-bad) or [restart](../operate/linux.md#restarting-and-upgrading) at any level.';
   return [
     `- **Severity:** ${severity}${otherwise === undefined ? '' : `; ${otherwise}`}.${alwaysHalts ? halts : ''}`,
     `- **Impact:** ${cost}`,
     `- **What to do:** ${action}`,
-    ...REASONS.filter((reason) => SAME_FAULT[reason] === kind).map(
-      (reason) => `- **Reason of a condition:** \`${reason}\`. ${CONDITION_REASONS[reason].meaning}`,
-    ),
+    ...(condition ? [`- **Condition:** \`${condition[0]}\`, with the reason \`${condition[1]}\`.`] : []),
   ];
-}
-
-/** The written text of such an entry has the remedy, in more detail than the status. */
-function reasonEntries(): Entries {
-  const own = REASONS.filter((reason) => !AT_REST.includes(reason) && !(reason in SAME_FAULT));
-  return new Map(own.map((reason) => [reason, [`- **Meaning:** ${CONDITION_REASONS[reason].meaning}`]]));
 }
 
 function alertFacts(name: string, rules: readonly AlertRule[]): string[] {
@@ -147,17 +109,15 @@ function alertFacts(name: string, rules: readonly AlertRule[]): string[] {
 }
 
 function sharedReasons(): string {
-  return Object.entries(SAME_FAULT)
-    .map(([reason, kind]) => linkTo(reason, kind))
+  return [...KINDS]
+    .flatMap(([kind, { condition }]) => (condition ? linkTo(condition[1], kind) : []))
     .join(', ');
 }
 
-/** An Event with the name of a reason reports that reason. */
 function eventTable(): string {
-  const rows = Object.entries(EVENT_REASONS).map(([word, { type, meaning, action }]) => {
-    const reason = REASONS.find((each) => each === word);
-    const remedy = reason === undefined ? action : `See ${linkTo(reason, SAME_FAULT[reason] ?? reason)}.`;
-    return [`\`${word}\``, type, meaning, remedy];
+  const rows = Object.entries(EVENT_REASONS).map(([word, event]) => {
+    const remedy = 'action' in event ? event.action : `See ${linkTo(word, kindOfReason(word) ?? word)}.`;
+    return [`\`${word}\``, event.type, event.meaning, remedy];
   });
   return markdownTable(['reason', 'type', 'meaning', 'what to do'], rows);
 }

@@ -1,6 +1,7 @@
 import { describe, expect, test } from '@jest/globals';
 import { alertRules, entryOf } from '../../scripts/generate/alert-rules.ts';
 import { writtenTextOf } from '../../scripts/generate/problems-page.ts';
+import { KINDS } from '../../src/schema/reports/problem-kinds.ts';
 import { readFile } from '../../scripts/repository.ts';
 
 const FOLDER = 'helm/rehome-operator/files/monitoring';
@@ -25,6 +26,13 @@ describe('the alerts', () => {
       expect(facts.includes('**What to do:**') || writtenTextOf(page, name) !== '').toBe(true);
     },
   );
+
+  test('of a problem have a severity that the problem can have', () => {
+    const wrong = [...KINDS].flatMap(([kind, { effects }]) =>
+      rules.filter((rule) => entryOf(rule) === kind.toLowerCase() && !(rule.labels.severity in effects)),
+    );
+    expect(wrong).toEqual([]);
+  });
 });
 
 test.each(['alerts.yaml', 'dashboard.json'])('%s uses only existing metrics', (file) => {

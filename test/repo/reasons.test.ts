@@ -3,7 +3,13 @@ import { describe, expect, test } from '@jest/globals';
 import { ANNOTATIONS, LABELS } from '../../src/schema/resources/annotations.ts';
 import { EVENT_REASONS } from '../../src/schema/status/event-reasons.ts';
 import { MOVE_CAUSES } from '../../src/schema/status/move-causes.ts';
-import { CLUSTER_CONDITIONS, CONDITION_REASONS, SHARD_CONDITIONS } from '../../src/schema/status/reasons.ts';
+import { KINDS } from '../../src/schema/reports/problem-kinds.ts';
+import {
+  CLUSTER_CONDITIONS,
+  OTHER_REASONS,
+  REASONS_AT_REST,
+  SHARD_CONDITIONS,
+} from '../../src/schema/status/reasons.ts';
 import { crdsPage } from '../../scripts/generate/crds-page.ts';
 import { ROOT, readFile } from '../../scripts/repository.ts';
 
@@ -26,7 +32,13 @@ const keys = [...Object.values(ANNOTATIONS), ...Object.values(LABELS)].map(({ ke
 describe.each<[string, object]>([
   ['conditions of a SipCluster', CLUSTER_CONDITIONS],
   ['conditions of a DialogShard', SHARD_CONDITIONS],
-  ['reasons of conditions', CONDITION_REASONS],
+  ['reasons of conditions', { ...OTHER_REASONS, ...REASONS_AT_REST }],
+  [
+    'reasons of problems',
+    Object.fromEntries(
+      [...KINDS.values()].flatMap(({ condition }) => (condition ? [condition.toReversed()] : [])),
+    ),
+  ],
   ['reasons of Events', EVENT_REASONS],
   ['causes of moves', MOVE_CAUSES],
 ])('%s', (_what, words) => {

@@ -7,6 +7,7 @@ import {
   type ClusterProblem,
 } from '../../schema/reports/listed-problem.ts';
 import type { PodDetails } from '../../schema/reports/pod-report.ts';
+import { ALL_KINDS } from '../../schema/reports/problem-kinds.ts';
 import { sipClusterStatusSchema } from '../../schema/status/cluster-status-schema.ts';
 import type { Session } from '../console-context.ts';
 
@@ -28,16 +29,9 @@ export function clusterProblems(
 }
 
 function silenceOf([subject, why]: [string, string]): ClusterProblem {
-  return {
-    kind: 'PodSilent',
-    severity: 'warning',
-    subject,
-    what: `${subject} does not answer this command: ${why}`,
-    cost: 'Its calls and problems are not shown.',
-    action: 'Check that it runs, and that its HTTP port can be reached.',
-    since: '',
-    pods: [],
-  };
+  const { action, cost, severity } = ALL_KINDS.PodSilent;
+  const what = `${subject} does not answer this command: ${why}`;
+  return { kind: 'PodSilent', severity, subject, what, cost, action, since: '', pods: [] };
 }
 
 /** What the operator finds wrong with a SipCluster, or with all of them. Nothing for a user who may not read them. */

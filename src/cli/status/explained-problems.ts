@@ -4,8 +4,8 @@ import { sumOf } from '../../common/sum.ts';
 import { podNameOf } from '../../schema/base/member-id.ts';
 import type { ClusterNote, ClusterProblem } from '../../schema/reports/listed-problem.ts';
 import type { PodDetails } from '../../schema/reports/pod-report.ts';
-import { LEVELS, type ProblemKind } from '../../schema/reports/problem-kinds.ts';
-import { fateOf, fateText } from './failing-targets.ts';
+import { effectOf, LEVELS, type ProblemKind } from '../../schema/reports/problem-kinds.ts';
+import { fateOf, fateText, stoppedTargetOf } from './failing-targets.ts';
 
 /** A problem or a note of a cluster. */
 export type Entry = ClusterProblem | ClusterNote;
@@ -27,13 +27,6 @@ const OF_MISSING_PODS: ReadonlyMap<string, string | undefined> = new Map<Problem
 ]);
 
 const LIST = new Intl.ListFormat('en-GB');
-
-/** The problems that follow from a target that cannot be reached. */
-const OF_LOST_TARGET: readonly string[] = [
-  'TargetDown',
-  'TargetFailing',
-  'TargetUnregistered',
-] satisfies ProblemKind[];
 
 /** The entries, worst first, with each consequence behind its cause. `pods` are those that have answered. */
 export function explainedProblems(entries: readonly Entry[], pods: Pods): Explained[] {
@@ -101,8 +94,7 @@ function movesText(down: readonly Entry[], their: string, haveAllOwners: boolean
 
 /** Replaces the general impact of a target's problem with what becomes of its calls, if that is known. */
 function withFate(entry: Explained, entries: readonly Entry[], pods: Pods): Explained {
-  if ((entry.kind !== 'TargetDown' && entry.kind !== 'TargetFailing') || entry.severity !== 'critical')
-    return entry;
+  if (stoppedTargetOf(entry) !== entry.subject) return entry;
   return { ...entry, cost: fateText(fateOf([entry.subject], entries, pods), 'Its') || entry.cost };
 }
 
@@ -126,7 +118,7 @@ function consequenceText(kind: string, consequences: readonly Entry[], pods: Pod
 
 function withLostTargets(entries: readonly Entry[]): Explained[] {
   const causeOf = (entry: Entry): Entry => {
-    if (!OF_LOST_TARGET.includes(entry.kind)) return entry;
+    if (!effectOf(entry).newCalls.endsWith('Target')) return entry;
     const critical = entries.filter(({ severity }) => severity === 'critical');
     return (
       critical.find(

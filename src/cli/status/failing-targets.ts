@@ -3,23 +3,16 @@
 import { sumOf } from '../../common/sum.ts';
 import type { PodNote, PodProblem } from '../../schema/reports/listed-problem.ts';
 import type { PodDetails } from '../../schema/reports/pod-report.ts';
-import type { ProblemKind } from '../../schema/reports/problem-kinds.ts';
+import { effectOf } from '../../schema/reports/problem-kinds.ts';
 
 type Listed = Pick<PodNote | PodProblem, 'kind' | 'severity' | 'since' | 'subject'>;
 type Pods = readonly Pick<PodDetails, 'traffic'>[];
 
-/** The problems that mean that a whole target, their subject, does not work. */
-const OF_TARGET: readonly string[] = [
-  'TargetDown',
-  'TargetFailing',
-  'TargetUnregistered',
-] satisfies ProblemKind[];
-
 /** The target that a problem shows to connect no calls; undefined if it shows none. */
-export function stoppedTargetOf({ kind, severity, subject }: Listed): string | undefined {
-  if (severity !== 'critical') return undefined;
-  if (OF_TARGET.includes(kind)) return subject;
-  return kind === 'CallsFailing' ? /^target (\S+) \S+$/.exec(subject)?.[1] : undefined;
+export function stoppedTargetOf(problem: Listed): string | undefined {
+  // The subject is the name of the target, or a peer and a diagnosis.
+  const [, name, ofPeer] = /^(\S+)$|^target (\S+) \S+$/.exec(problem.subject) ?? [];
+  return effectOf(problem).newCalls === 'failAtTarget' ? (name ?? ofPeer) : undefined;
 }
 
 /** What becomes of the calls to targets that do not work. */

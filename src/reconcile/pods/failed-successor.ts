@@ -1,5 +1,5 @@
 import type { ClusterProblem } from '../../schema/reports/listed-problem.ts';
-import { CONDITION_REASONS } from '../../schema/status/reasons.ts';
+import { problemOfOperator } from '../status/operator-problem.ts';
 import { progressDeadlineAtMs } from '../status/rollout-progress.ts';
 import { isUnschedulable, troubleOf, type PodView } from '../views/pod-view.ts';
 import { nodeOf, shardsOn, type World } from '../views/world.ts';
@@ -65,16 +65,7 @@ export function failureProblem(
   const drain = pod && world.draining.get(pod.name);
   const former = formerFailure(world);
   if (pod === undefined || drain?.cause !== 'ScaleIn' || failureOf(pod, world) === undefined) return former;
-  return {
-    kind: 'RolloutHalted',
-    subject: pod.name,
-    what: drain.reason,
-    severity: 'warning',
-    cost: 'The change is not in force on all pods.',
-    action: CONDITION_REASONS.RolloutHalted.action,
-    since: former?.since ?? new Date(world.nowMs).toISOString(),
-    pods: [],
-  };
+  return problemOfOperator({ kind: 'RolloutHalted', subject: pod.name, what: drain.reason }, world);
 }
 
 /**

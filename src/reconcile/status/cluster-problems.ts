@@ -5,8 +5,9 @@ import {
   worstFirst,
   type ClusterProblem,
 } from '../../schema/reports/listed-problem.ts';
-import type { KindOfProblem } from '../../schema/reports/problem-kinds.ts';
-import { CONDITION_REASONS, type ConditionReason } from '../../schema/status/reasons.ts';
+import { OPERATOR_KINDS } from '../../schema/reports/problem-kinds.ts';
+import type { World } from '../views/world.ts';
+import { problemOfOperator } from './operator-problem.ts';
 import { presentPods } from '../views/evidence.ts';
 import type { PlacementView } from '../shards/assignment.ts';
 import { isSuccessorLate } from '../shards/rosters.ts';
@@ -24,39 +25,6 @@ const MAX_LISTED = 20;
  */
 const SHARED_NODE_MS = 600_000;
 
-const NOT_IN_FORCE = { severity: 'warning', cost: 'The change is not in force on all pods.' } as const;
-const FEWER_PODS = {
-  severity: 'warning',
-  cost: 'The cluster has less room for calls, and survives fewer failures.',
-} as const;
-const OBJECT = { severity: 'critical', cost: 'Calls that need the object may fail.' } as const;
-
-/** The reasons of conditions that the operator lists as problems itself, because the pods cannot know them. */
-const OF_OPERATOR: Partial<Record<ConditionReason, Pick<KindOfProblem, 'cost' | 'severity'>>> = {
-  NoPodReady: { severity: 'critical', cost: 'All new calls fail.' },
-  PodsSilent: { severity: 'critical', cost: 'The operator cannot steer the pods, which may be dead.' },
-  SpecInvalid: NOT_IN_FORCE,
-  RolloutHalted: NOT_IN_FORCE,
-  RolloutStuck: NOT_IN_FORCE,
-  PodsTooOld: NOT_IN_FORCE,
-  NumberTableRefused: NOT_IN_FORCE,
-  ReferencesMissing: OBJECT,
-  NameTaken: OBJECT,
-  ObjectRejected: OBJECT,
-  ObjectContested: OBJECT,
-  LoadBalancerPending: OBJECT,
-  PodsMissing: FEWER_PODS,
-  PodsRejected: { severity: 'warning', cost: 'No pod can be added or replaced.' },
-  PodsUnready: FEWER_PODS,
-  EvidenceDisagrees: FEWER_PODS,
-  NodeHasMajority: {
-    severity: 'warning',
-    cost: 'If that node fails, the other pods cannot take its calls over.',
-  },
-  VotersMissing: { severity: 'warning', cost: 'If a further node fails, its calls may not be taken over.' },
-  OperatorPaused: { severity: 'warning', cost: 'No pod is created, drained or deleted.' },
-};
-
 /** `status.problems`: the problems that the pods report, and those that the operator finds, the worst first. */
 export function statusProblems(
   world: PlacementView,
@@ -73,7 +41,7 @@ export function statusProblems(
         each?.reason !== 'NodeHasMajority' || world.outdated.size === 0,
   );
   const all = [...lasting, failingRollout(world)];
-  const own = operatorProblems(all, world.observed.cluster.status?.problems, world.nowMs).map((problem) =>
+  const own = operatorProblems(all, world).map((problem) =>
     isLastingSharedNode(problem, world) ? { ...problem, severity: 'critical' as const } : problem,
   );
   const failure = failureProblem(world);
@@ -104,21 +72,15 @@ function isLastingSharedNode({ kind, since }: ClusterProblem, { clock, observed 
   );
 }
 
-/** The problems that these conditions stand for. A problem that is also in `before` keeps its `since`. */
+/** The problems that these conditions stand for, one for each reason. */
 export function operatorProblems(
   findings: readonly (Finding | undefined)[],
-  before: readonly ClusterProblem[] | undefined,
-  nowMs: number,
+  world: Pick<World, 'nowMs' | 'observed'>,
 ): ClusterProblem[] {
-  const own = new Map<string, ClusterProblem>();
-  for (const { message, reason } of findings.filter((each) => each !== undefined)) {
-    const known = OF_OPERATOR[reason];
-    if (known === undefined || own.has(reason)) continue;
-    const { since = new Date(nowMs).toISOString() } = before?.find(({ kind }) => kind === reason) ?? {};
-    const { action } = CONDITION_REASONS[reason];
-    own.set(reason, { kind: reason, subject: '', what: message, ...known, action, since, pods: [] });
-  }
-  return [...own.values()];
+  return Object.values(OPERATOR_KINDS).flatMap(({ condition: [, kind] }) => {
+    const what = findings.find((each) => each?.reason === kind)?.message;
+    return what === undefined ? [] : problemOfOperator({ kind, subject: '', what }, world);
+  });
 }
 
 /** Whether nothing is wrong. */

@@ -5,6 +5,7 @@ import { without } from '../../common/without.ts';
 import { withoutNumbers } from '../../schema/reports/listed-problem.ts';
 import { LABELS } from '../../schema/resources/annotations.ts';
 import type { SipClusterStatus } from '../../schema/resources/sip-cluster.ts';
+import { CLUSTER_CONDITIONS } from '../../schema/status/reasons.ts';
 import { rejection } from '../views/world.ts';
 import { appliedConfigMaps } from './applied-condition.ts';
 import { acceptedFinding, clusterFindings, type ConditionView } from './cluster-conditions.ts';
@@ -77,12 +78,13 @@ export function clusterStatus(world: ConditionView): ClusterStatus {
 }
 
 /** The status of a cluster without a spec to run on. A stored spec that cannot be read is kept for an operator that can read it. */
-export function rejectedClusterStatus({ cluster }: Observed, nowMs: number): ClusterStatus {
+export function rejectedClusterStatus(observed: Observed, nowMs: number): ClusterStatus {
+  const { cluster } = observed;
   const rejected = rejection(cluster);
   const { metadata, status } = cluster;
   const { generation = 0 } = metadata;
   const accepted = { Accepted: acceptedFinding(rejected) };
-  const problems = operatorProblems([accepted.Accepted], status?.problems, nowMs);
+  const problems = operatorProblems([accepted.Accepted], { nowMs, observed });
   const all = { Healthy: healthyFinding(problems), ...accepted, ...progressFindings(accepted) };
   return {
     ...emptyStatus(metadata.name),
@@ -161,27 +163,9 @@ function emptyStatus(cluster: string): SipClusterStatus {
   };
 }
 
-/** Conditions that need attention if they are False, the most urgent one first. */
-const URGENT: readonly ConditionType[] = [
-  'Accepted',
-  'Quorum',
-  'Ready',
-  'ReferencesFound',
-  'SitesAgree',
-  'SitesConnected',
-  'SiteDrained',
-  'EvidenceAgrees',
-  'TargetsRegistered',
-  'TlsReady',
-  'MediaReady',
-  'UpToDate',
-  'Applied',
-  'Protected',
-  'LoadBalancersReady',
-  'RemoteCopies',
-  'Spread',
-  'Healthy',
-];
+const URGENT = Object.entries(CLUSTER_CONDITIONS).flatMap(([type, each]) =>
+  'isAside' in each ? [] : (type as ConditionType),
+);
 
 /**
  * The start of the status message if no pod is available; otherwise empty. The phase Degraded alone does not tell a

@@ -1,4 +1,4 @@
-import type { ConditionReason } from '../../schema/status/reasons.ts';
+import type { ConditionReason } from '../../schema/reports/problem-kinds.ts';
 import type { SipClusterSpec } from '../../schema/resources/sip-cluster.ts';
 import { addressProblems } from '../network/advertised-addresses.ts';
 import { credentialsDirectory, tlsDirectory } from '../config/config-map.ts';

@@ -1,13 +1,13 @@
 import type { ClusterProblem } from '../../schema/reports/listed-problem.ts';
-import { PROBLEM_KINDS, type ProblemKind } from '../../schema/reports/problem-kinds.ts';
+import { ALL_KINDS, type AnyKind } from '../../schema/reports/problem-kinds.ts';
 import type { World } from '../views/world.ts';
 
 /** A problem that the operator has found about one subject. If the previous status has it too, it keeps its `since`. */
 export function problemOfOperator(
-  { kind, subject, what }: { kind: ProblemKind; subject: string; what: string },
-  { nowMs, observed }: World,
+  { kind, subject, what }: { kind: AnyKind; subject: string; what: string },
+  { nowMs, observed }: Pick<World, 'nowMs' | 'observed'>,
 ): ClusterProblem {
-  const { action, cost, severity } = PROBLEM_KINDS[kind];
+  const { action, cost, severity } = ALL_KINDS[kind];
   const before = observed.cluster.status?.problems?.find(
     (each) => each.kind === kind && each.subject === subject,
   );

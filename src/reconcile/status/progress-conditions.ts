@@ -1,23 +1,8 @@
 import { DEFAULT_PROGRESS_DEADLINE_MS } from '../../schema/resources/sip-cluster-schema.ts';
-import type { ConditionReason } from '../../schema/status/reasons.ts';
+import { kindOfReason, KINDS } from '../../schema/reports/problem-kinds.ts';
 import { timeOf } from '../views/pod-view.ts';
 import type { World } from '../views/world.ts';
 import { conditionIn, unmet, type Findings } from './status.ts';
-
-/**
- * The reasons that make a cluster Stalled, because waiting does not remove them. A missing Secret is not among them,
- * since a new Secret takes up to two minutes to reach a pod.
- */
-const STALLING: readonly ConditionReason[] = [
-  'SpecInvalid',
-  'MovesHeld',
-  'RolloutStuck',
-  'PodsRejected',
-  'PodsTooOld',
-  'NumberTableRefused',
-  'NameTaken',
-  'ObjectRejected',
-];
 
 /**
  * The conditions Reconciling and Stalled, by which kstatus, and so Helm and Flux, judge a resource. kstatus goes by the
@@ -29,7 +14,8 @@ export function progressFindings(
 ): Findings {
   const open = [Accepted, UpToDate, Applied, Ready].filter((each) => each?.status === 'False');
   const outage = isOutageOverdue && Available?.status === 'False' ? Available : undefined;
-  const stalling = [Moving, ...open].find((each) => each && STALLING.includes(each.reason)) ?? outage;
+  const stalling =
+    [Moving, ...open].find((each) => each && KINDS.get(kindOfReason(each.reason) ?? '')?.stalls) ?? outage;
   const [awaited] = open;
   const isDone = unmet('AsDesired', 'the spec is in force');
   if (stalling) return { Reconciling: stalling, Stalled: { ...stalling, status: 'True' } };

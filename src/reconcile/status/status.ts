@@ -1,8 +1,5 @@
-import type {
-  ClusterConditionType,
-  ConditionReason,
-  ShardConditionType,
-} from '../../schema/status/reasons.ts';
+import type { ConditionReason } from '../../schema/reports/problem-kinds.ts';
+import type { ClusterConditionType, ShardConditionType } from '../../schema/status/reasons.ts';
 import type { Condition } from '../../schema/status/status-schema.ts';
 import { isEqual } from '../equal.ts';
 import { timeOf } from '../views/pod-view.ts';

@@ -3,7 +3,7 @@ import { podNameOf } from '../base/member-id.ts';
 import { object, list, type ValueOf } from '../base/schema.ts';
 import { anyText, choice } from '../base/schema-value.ts';
 import { count, time } from '../status/status-schema.ts';
-import { PROBLEM_KINDS, type ProblemKind } from './problem-kinds.ts';
+import { KINDS, PROBLEM_KINDS } from './problem-kinds.ts';
 
 const fields = {
   kind: { schema: anyText, doc: 'Kind of the problem, such as CdrsWaiting.' },
@@ -58,21 +58,6 @@ export type ClusterNote = PodNote & Pick<ClusterProblem, 'pods'>;
 const RANKS: readonly string[] = Object.keys(PROBLEM_KINDS);
 
 /**
- * The kinds whose entries from different pods are merged even if their texts differ. Pods judge them from shared facts,
- * and differ only in how recent their facts are.
- */
-const OF_CLUSTER: readonly string[] = [
-  'CallsBroken',
-  'CallsFailing',
-  'CallsRefused',
-  'ClockWrong',
-  'ContactIgnored',
-  'PeerNotFollowing',
-  'SettingsDiffer',
-  'TargetFailing',
-] satisfies ProblemKind[];
-
-/**
  * Sorts problems by severity, kind and subject. Kinds of the operator or of a later release come first within their
  * severity.
  */
@@ -123,7 +108,7 @@ export function mergedNotes(
 
 function wordsOf({ kind, what }: PodProblem | PodNote): string {
   if (kind === 'CdrsWaiting') return withoutNumbers(what);
-  return OF_CLUSTER.includes(kind) ? '' : what;
+  return KINDS.get(kind)?.isOfCluster ? '' : what;
 }
 
 /** A text without its numbers, so that two versions of a problem that differ only in counts compare as equal. */

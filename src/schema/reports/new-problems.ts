@@ -1,13 +1,11 @@
 import type { PodNote, PodProblem } from './listed-problem.ts';
-import { PROBLEM_KINDS, type KindOfProblem } from './problem-kinds.ts';
+import { KINDS } from './problem-kinds.ts';
 
 /**
  * How long the first new pod of a rollout must be ready before an old one stops. A pod lists some problems only after 5
  * s, and checks for them every 2 s.
  */
 export const TRIAL_MS = 10_000;
-
-const KINDS: ReadonlyMap<string, KindOfProblem> = new Map(Object.entries(PROBLEM_KINDS));
 
 /** A problem or a note. */
 export type Listed = PodProblem | PodNote;
@@ -35,13 +33,9 @@ export function newProblems<Entry extends Listed>(
   return entries.filter((entry) => halts(entry) && !known.includes(keyOf(entry)));
 }
 
-/**
- * Whether an entry halts a rollout. Two critical kinds do not. PeerNotFollowing is no fault of a new pod. CallsBroken
- * need not be either, and old pods may not diagnose their calls for comparison.
- */
 function halts({ kind, severity }: Listed): boolean {
-  if (KINDS.get(kind)?.alwaysHalts) return true;
-  return severity === 'critical' && kind !== 'PeerNotFollowing' && kind !== 'CallsBroken';
+  const { alwaysHalts = false, neverHalts = false } = KINDS.get(kind) ?? {};
+  return alwaysHalts || (severity === 'critical' && !neverHalts);
 }
 
 /** An entry as `haltingKeys` identifies it. */

@@ -82,7 +82,7 @@ test(
     await untilCondition('ReferencesFound', 'False', '/etc/rehome/tls/carrier-ca/ca.crt has no certificate');
     const failure = `carrier: TLS to ${address}:5061 fails: its certificate is not trusted`;
     await untilCondition('TargetsRegistered', 'False', failure);
-    await untilCondition('TlsReady', 'False', failure);
+    await untilCondition('TlsReady', 'False', 'of target carrier fails: its certificate is not trusted');
     await cluster.steps.apply(manifest(authority.certificate));
     for (const type of ['TargetsRegistered', 'TlsReady', 'ReferencesFound'])
       await untilCondition(type, 'True');

@@ -1,4 +1,5 @@
 # Alerts of proxies and operators. docs/reference/problems.md says what to do about each of them.
+# npm run generate writes the description of each alert that belongs to a problem.
 groups:
   - name: rehome
     rules:
@@ -27,7 +28,7 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: 'no pod of {{ $labels.sipcluster_namespace }}/{{ $labels.sipcluster }} is ready'
-          description: The cluster accepts no new calls.
+          description: "All new calls fail."
           runbook_url: https://github.com/rehome-dev/rehome/blob/main/docs/reference/problems.md#nopodready
       - alert: RehomeMajorityLost
         expr: >-
@@ -37,7 +38,7 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: 'no pod of {{ $labels.job }} reaches a quorum'
-          description: Existing calls continue. Calls of dead pods are not taken over, and new calls are rejected.
+          description: "Nobody takes over the calls of a dead pod, and pods without a quorum take no new calls."
           runbook_url: https://github.com/rehome-dev/rehome/blob/main/docs/reference/problems.md#nomajority
       - alert: RehomeShardsUnowned
         expr: >-
@@ -48,7 +49,7 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: 'shards of {{ $labels.job }} have no working owner'
-          description: '{{ $value | printf "%.0f" }} shards have an owner. In-dialog requests for the other shards are held, and then fail.'
+          description: "In-dialog requests of their calls are held, and get 503 after 20 s."
           runbook_url: https://github.com/rehome-dev/rehome/blob/main/docs/reference/problems.md#shardsoutofservice
       # With sites, Prometheus may scrape only some of the owners.
       - alert: RehomeShardsUnowned
@@ -56,8 +57,8 @@ groups:
         for: 1m
         labels: { severity: critical, scope: site }
         annotations:
-          summary: 'shards of {{ $labels.job }} have no working owner that site {{ $labels.site }} reaches'
-          description: 'Requests that arrive there for calls of {{ $value | printf "%.0f" }} shards are held, and then fail.'
+          summary: '{{ $value | printf "%.0f" }} shards of {{ $labels.job }} have no working owner that site {{ $labels.site }} reaches'
+          description: "In-dialog requests of their calls are held, and get 503 after 20 s."
           runbook_url: https://github.com/rehome-dev/rehome/blob/main/docs/reference/problems.md#shardsoutofservice
       - alert: RehomeMemberDead
         expr: >-
@@ -67,7 +68,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: 'a pod of {{ $labels.job }} is dead and was not replaced'
-          description: Its calls have moved. The next loss may cost the quorum.
+          description: "The cluster has less room for calls, and survives fewer failures."
           runbook_url: https://github.com/rehome-dev/rehome/blob/main/docs/reference/problems.md#memberdown
       # The standbys of a site with one pod are in other sites, which Prometheus may not scrape.
       - alert: RehomeCopiesMissing
@@ -79,7 +80,7 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: 'calls of {{ $labels.job }} have no replica on another pod'
-          description: If their pod dies now, they are lost.
+          description: "Their calls end if this pod fails."
           runbook_url: https://github.com/rehome-dev/rehome/blob/main/docs/reference/problems.md#nocopy
       - alert: RehomeRemoteCopiesMissing
         expr: count by (namespace, job) (rehome_shard_remote_copies == 0)
@@ -87,7 +88,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: '{{ $value | printf "%.0f" }} shards of {{ $labels.job }} have no replica in another site'
-          description: If their site dies now, their calls are lost.
+          description: "Their calls end if this site fails."
           runbook_url: https://github.com/rehome-dev/rehome/blob/main/docs/reference/problems.md#noremotecopy
       - alert: RehomeAnswersUnprotected
         expr: >-
@@ -105,7 +106,7 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: '{{ $labels.pod }} of {{ $labels.job }} cannot write its vote'
-          description: Shards change their owner only while a quorum of the pods can vote.
+          description: "Without its voter file a pod cannot vote. Without its call file, calls end if all pods restart."
           runbook_url: https://github.com/rehome-dev/rehome/blob/main/docs/reference/problems.md#diskfailing
       - alert: RehomeCallsNotSaved
         expr: max by (namespace, job, pod) (rehome_call_file_failing) == 1
@@ -113,7 +114,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: '{{ $labels.pod }} of {{ $labels.job }} cannot save its calls to disk'
-          description: They may not survive a restart of all pods.
+          description: "Without its voter file a pod cannot vote. Without its call file, calls end if all pods restart."
           runbook_url: https://github.com/rehome-dev/rehome/blob/main/docs/reference/problems.md#diskfailing
       # The second part counts the lines that a new pod has lost before its first scrape.
       - alert: RehomeCdrsLost
@@ -124,7 +125,7 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: '{{ $labels.job }} lost call detail records'
-          description: The standard output of a pod was blocked, full or closed.
+          description: "Calls go on. Log lines and CDRs wait in memory, and those that do not fit are lost. A CDR receiver still gets all CDRs."
           runbook_url: https://github.com/rehome-dev/rehome/blob/main/docs/reference/problems.md#outputfailing
       - alert: RehomeCdrsWaiting
         expr: >-
@@ -134,14 +135,14 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: 'the receiver of {{ $labels.job }} does not take its call detail records'
-          description: They wait in the pods, which drop some once cdr.buffer is full.
+          description: "Bills are late, and CDRs are dropped once cdr.buffer is full."
           runbook_url: https://github.com/rehome-dev/rehome/blob/main/docs/reference/problems.md#cdrswaiting
       - alert: RehomeCdrsDropped
         expr: sum by (namespace, job) (increase(rehome_cdr_deliveries_total{result="dropped"}[10m])) > 0
         labels: { severity: critical }
         annotations:
           summary: '{{ $labels.job }} dropped call detail records'
-          description: They will never reach the receiver. Only the standard output of the pods has them.
+          description: "The receiver will never get these CDRs."
           runbook_url: https://github.com/rehome-dev/rehome/blob/main/docs/reference/problems.md#cdrsdropped
       - alert: RehomeReceiveBufferCapped
         expr: >-
@@ -160,7 +161,7 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: 'More than 5% of the requests to routes[].{{ $labels.kind }} in {{ $labels.job }} fail'
-          description: These calls take the route's own target, or get 503, as onFailure says.
+          description: "Calls take the route's own target or get 503, as onFailure says."
           runbook_url: https://github.com/rehome-dev/rehome/blob/main/docs/reference/problems.md#servicefailing
       - alert: RehomeCriticalProblem
         expr: max by (namespace, job, kind) (rehome_problems{severity="critical"}) > 0
@@ -175,16 +176,16 @@ groups:
         for: 2m
         labels: { severity: warning }
         annotations:
-          summary: '{{ $labels.address }} of the target {{ $labels.target }} does not answer'
-          description: 'No pod of {{ $labels.job }} gets an answer to its probes. New calls try this address last.'
+          summary: '{{ $labels.address }} of the target {{ $labels.target }} answers no pod of {{ $labels.job }}'
+          description: "The other servers of the target, if there are any, get its calls."
           runbook_url: https://github.com/rehome-dev/rehome/blob/main/docs/reference/problems.md#serverdown
       - alert: RehomeTargetUnregistered
         expr: max by (namespace, job, target) (rehome_target_registered) == 0
         for: 2m
         labels: { severity: critical }
         annotations:
-          summary: 'no pod is registered at the target {{ $labels.target }}'
-          description: 'No calls come in from there to {{ $labels.job }}.'
+          summary: 'no pod of {{ $labels.job }} is registered at the target {{ $labels.target }}'
+          description: "No calls come in from this target."
           runbook_url: https://github.com/rehome-dev/rehome/blob/main/docs/reference/problems.md#targetunregistered
       - alert: RehomeMediaRelayDown
         expr: min by (namespace, job, relay) (rehome_media_relay_up) == 0
@@ -192,15 +193,15 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: 'the media relay {{ $labels.relay }} does not answer every pod of {{ $labels.job }}'
-          description: Its calls have moved to the other relays. If there are none, new calls are rejected.
+          description: "Its calls have moved to other relays. If no relay is left, calls have no audio, and new calls fail."
           runbook_url: https://github.com/rehome-dev/rehome/blob/main/docs/reference/problems.md#relaydown
       - alert: RehomeCertificateExpiring
         expr: min by (namespace, job, directory) (rehome_certificate_expiration_timestamp_seconds) - time() < 2 * 86400
         for: 5m
         labels: { severity: warning }
         annotations:
-          summary: 'a certificate of {{ $labels.job }} expires in less than two days'
-          description: 'The pods read it from {{ $labels.directory }}. New TLS connections will fail.'
+          summary: 'the certificate in {{ $labels.directory }} of {{ $labels.job }} expires in less than two days'
+          description: "From then on, new TLS connections fail."
           runbook_url: https://github.com/rehome-dev/rehome/blob/main/docs/reference/problems.md#certificateexpiring
       - alert: RehomeSpecRejected
         expr: >-
@@ -210,7 +211,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: 'the spec of {{ $labels.sipcluster_namespace }}/{{ $labels.sipcluster }} is rejected'
-          description: The last valid spec stays in force, if there is one.
+          description: "The change is not in force on all pods."
           runbook_url: https://github.com/rehome-dev/rehome/blob/main/docs/reference/problems.md#specinvalid
       # Pods also report a table that the operator has refused.
       - alert: RehomeNumberTableRefused
@@ -219,7 +220,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: 'the number table in {{ $labels.table }} of {{ $labels.job }} is refused'
-          description: The last good content stays in force, if there is one.
+          description: "Its last good content stays in force."
           runbook_url: https://github.com/rehome-dev/rehome/blob/main/docs/reference/problems.md#tablerefused
       - alert: RehomeRolloutStuck
         expr: >-
@@ -229,7 +230,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: 'the rollout of {{ $labels.sipcluster_namespace }}/{{ $labels.sipcluster }} is stuck'
-          description: Pods with an older template keep running.
+          description: "The change is not in force on all pods."
           runbook_url: https://github.com/rehome-dev/rehome/blob/main/docs/reference/problems.md#rolloutstuck
       - alert: RehomeNodeHasMajority
         expr: >-
@@ -239,12 +240,12 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: 'a majority of the voters of {{ $labels.sipcluster_namespace }}/{{ $labels.sipcluster }} runs on one node'
-          description: If that node dies, its calls are not taken over.
+          description: "If that node fails, the other pods cannot take its calls over."
           runbook_url: https://github.com/rehome-dev/rehome/blob/main/docs/reference/problems.md#nodehasmajority
       - alert: RehomeClusterDegraded
         expr: >-
           max by (namespace, sipcluster_namespace, sipcluster, condition) (rehome_operator_cluster_condition
-          {condition=~"Ready|ReferencesFound|EvidenceAgrees|TlsReady|LoadBalancersReady|SitesAgree|SitesConnected", status="False"})
+          {condition=~"Ready|ReferencesFound|SitesAgree|SitesConnected|EvidenceAgrees|TlsReady|LoadBalancersReady", status="False"})
         for: 15m
         labels: { severity: warning }
         annotations:
@@ -257,7 +258,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: no operator is the leader
-          description: Failover continues. Pods are not replaced, and drains and upgrades wait.
+          description: "Failover works, but no pod is replaced, no change is applied, and the status of the SipCluster is old."
           runbook_url: https://github.com/rehome-dev/rehome/blob/main/docs/reference/problems.md#operatorsilent
       - alert: RehomeOperatorWatchesSilent
         # The API server sends a bookmark about once a minute, and the operator renews a watch that is silent for 90 s.

@@ -1,5 +1,6 @@
 import { expect, test } from '@jest/globals';
 import type { TlsFailure } from '../../../../src/schema/reports/pod-report.ts';
+import { PROBLEM_KINDS } from '../../../../src/schema/reports/problem-kinds.ts';
 import type { Observed } from '../../../../src/reconcile/views/observed.ts';
 import { plan } from '../../../../src/reconcile/plan.ts';
 import { settled } from '../settled.ts';
@@ -16,9 +17,16 @@ function conditionFor(observed: Observed): object | undefined {
 
 function reporting(tlsFailures: TlsFailure[]): Observed {
   const observed = cluster.observed();
+  const problems = tlsFailures.map(({ address, target, why }) => ({
+    ...PROBLEM_KINDS.TlsFailing,
+    kind: 'TlsFailing',
+    subject: `${target} ${address}`,
+    what: why,
+    since: '',
+  }));
   const pods = observed.pods.map(({ report, ...pod }) => ({
     ...pod,
-    report: report && { ...report, status: { ...report.status, tlsFailures } },
+    report: report && { ...report, status: { ...report.status, problems } },
   }));
   return { ...observed, pods };
 }
@@ -27,7 +35,7 @@ test('the condition TlsReady names a failed handshake once, and none with a targ
   const failure = { target: 'carrier', address: '192.0.2.9:5061', why: 'its certificate has expired' };
   expect(conditionFor(reporting([failure]))).toMatchObject({
     status: 'False',
-    message: 'carrier: TLS to 192.0.2.9:5061 fails: its certificate has expired',
+    message: 'its certificate has expired',
   });
   expect(conditionFor(reporting([{ ...failure, target: 'former' }]))).toMatchObject({ status: 'True' });
 });
