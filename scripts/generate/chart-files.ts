@@ -203,7 +203,8 @@ function typeOf(field: StructuralSchema, isCopied: boolean): ValuesSchema {
   if (field['x-kubernetes-int-or-string'] === true)
     return { type: isCopied ? 'integer' : ['integer', 'string'] };
   if (type !== undefined) return { type };
-  // A field without a type is a duration, which has bounds, or one pattern or a list of them.
+  // A field without a type is a name or an object that requires one, a duration, which has bounds, or one pattern or a list of them.
+  if (field.required !== undefined) return { type: ['string', 'object'] };
   if (field.minimum !== undefined) return { type: ['number', 'string'] };
   return { ...QUOTED, type: ['string', 'number', 'array'], items: QUOTED };
 }

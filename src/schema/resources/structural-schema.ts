@@ -69,9 +69,9 @@ function withoutRules({ properties, ...json }: JsonSchema): StructuralSchema {
  * The schema for a `oneOf`. A value that may be a list or an object, or something else, gets no type, so only the operator checks it.
  */
 function either(forms: readonly Omit<JsonSchema, Changed>[]): StructuralSchema {
-  return ['array', 'object'].includes(forms[0]?.type ?? '')
-    ? { 'x-kubernetes-preserve-unknown-fields': true }
-    : numberOrText(forms);
+  const { type, required } = forms[0] ?? {};
+  if (type !== 'array' && type !== 'object') return numberOrText(forms);
+  return { 'x-kubernetes-preserve-unknown-fields': true, ...(required && { required }) };
 }
 
 /**

@@ -268,6 +268,8 @@ spec:
                       type: array
                       items:
                         x-kubernetes-preserve-unknown-fields: true
+                        required:
+                          - name
                     dnsConfig:
                       description: Additional name servers, search domains and options (core/v1 PodDNSConfig).
                       nullable: true
