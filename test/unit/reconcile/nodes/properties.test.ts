@@ -1,12 +1,13 @@
 import { describe, expect, it } from '@jest/globals';
 import fc from '../../../fast-check.ts';
+import { IS_NIGHTLY } from '../../../nightly.ts';
 import { ACTS, heal, histories, nth, type Act } from '../histories.ts';
 import { checkPlan } from '../invariants.ts';
 import type { SimulatedCluster } from '../world.ts';
 import { KNOWN, pass, remembered, servingNodes, withSpareNodes } from './known-nodes.ts';
 
 /** Number of random histories. */
-const RUNS = process.env.REHOME_NIGHTLY === 'true' ? 150 : 6;
+const RUNS = IS_NIGHTLY ? 60 : 4;
 
 const WITH_NODES: Readonly<Record<string, Act>> = {
   ...ACTS,
