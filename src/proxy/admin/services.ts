@@ -87,6 +87,7 @@ export function buildAdmin(
     limitReached: limitReports.add.bind(limitReports),
   };
   const server = new AdminServer(source, runtime.log);
+  server.onLocalCheck = given.floatingAddresses.noteCheck.bind(given.floatingAddresses);
   live.follow(['http'], ({ http: { adminToken, token } }) => {
     server.access = { adminToken, isManaged: config.managed, token };
   });

@@ -22,6 +22,8 @@ export interface ContactReport {
   state: ContactState;
   /** With `onePod`, the name of that pod. */
   pod?: string;
+  /** Present if it is `silent` or `foreign`, although an earlier test of this pod has come back. */
+  hasWorked?: true;
   /** For a floating address, the names of the running pods whose machines have it. Absent until the pod has seen one. */
   holders?: string[];
 }

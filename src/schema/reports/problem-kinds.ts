@@ -2,6 +2,7 @@
 
 import type { ClusterConditionType, OTHER_REASONS, REASONS_AT_REST } from '../status/reasons.ts';
 import {
+  ADDRESS_DEAD,
   ANY_MAY_FAIL,
   LIVE_FAIL,
   LOSES_CDRS,
@@ -94,7 +95,7 @@ export const PROBLEM_KINDS = {
   },
   FloatingAddressMissing: {
     severity: 'critical',
-    effects: { critical: { ...NEW_FAIL, liveCalls: 'someFail' } },
+    effects: { critical: ADDRESS_DEAD },
     cost: 'New calls, holds and BYEs that are sent to that address are lost.',
     action:
       'Start keepalived on each machine, and read its log for errors of VRRP or of the interface. If the address is that of a load balancer, start the balancer.',
@@ -107,6 +108,15 @@ export const PROBLEM_KINDS = {
     action:
       'Allow VRRP (IP protocol number 112) between the machines, and list all other machines under unicast_peer in each keepalived.conf.',
     afterMs: FLOATING_MS,
+  },
+  KeepalivedMissing: {
+    severity: 'critical',
+    effects: { critical: ON_ONE_MACHINE, warning: NO_HARM },
+    otherwise: 'a warning while another machine could take the address',
+    neverHalts: true,
+    cost: 'The floating address cannot move to these machines. If no other machine can take it, all calls to it fail.',
+    action: 'Start and enable keepalived there, with the keepalived.conf of "rehome init", and read its log.',
+    afterMs: 15_000,
   },
   CallsEnded: {
     severity: 'critical',
@@ -208,6 +218,16 @@ export const PROBLEM_KINDS = {
     cost: 'The pod cannot reach the server, member, relay or hook of this name, and does not recognise calls from it.',
     action: 'Correct the name in the config, or repair DNS.',
   },
+  NoRelay: {
+    severity: 'critical',
+    effects: { critical: { ...ANY_MAY_FAIL, newCalls: 'failAtRelays' }, warning: ANY_MAY_FAIL },
+    otherwise:
+      'a warning with whenUnavailable: Bypass, which connects new calls with plain RTP without a relay',
+    neverHalts: true,
+    cost: 'New calls that need one of these relays get 503. Live calls have no audio while their relay is down.',
+    action: 'Start the media relays, or open their control ports for the pods.',
+    afterMs: SETTLING_MS,
+  },
   TargetDown: {
     severity: 'critical',
     effects: { critical: TARGET_STOPS, warning: { ...NO_HARM, newCalls: 'mayFailAtTarget' } },
@@ -250,11 +270,14 @@ export const PROBLEM_KINDS = {
   },
   RelayDown: {
     severity: 'critical',
-    effects: { critical: ANY_MAY_FAIL, warning: NO_HARM },
+    effects: {
+      critical: { newCalls: 'needRelay', liveCalls: 'needRelay', protection: 'media relay' },
+      warning: NO_HARM,
+    },
     condition: ['MediaReady', 'MediaRelayUnavailable'],
     otherwise: 'a warning while two other relays of its target answer',
     alwaysHalts: true,
-    cost: 'Its calls have moved to other relays. If no relay is left, calls have no audio, and new calls fail.',
+    cost: 'Calls have to use the other relays of its target. Without one, live calls have no audio, and new calls fail.',
     action: 'Start the media relay, or open its control port for the pods.',
   },
   CallsMute: {
@@ -296,8 +319,9 @@ export const PROBLEM_KINDS = {
   },
   ContactUnreachable: {
     severity: 'warning',
-    effects: { warning: ANY_MAY_FAIL },
-    cost: 'ACKs, holds and BYEs that endpoints send there are lost. A call whose ACK is lost ends after 32 s.',
+    effects: { critical: ADDRESS_DEAD, warning: ANY_MAY_FAIL },
+    otherwise: 'critical if the contact has worked before',
+    cost: 'New calls, ACKs, holds and BYEs that endpoints send there are lost. A call whose ACK is lost ends after 32 s.',
     action:
       'Correct the contact, or start its load balancer or keepalived. If it works for the endpoints, let it pass the requests of the pods, too.',
   },
@@ -372,6 +396,16 @@ export const PROBLEM_KINDS = {
     otherwise: 'critical once the peer has stopped connecting calls',
     cost: 'Most calls of a peer, or of one of its servers, have another fault.',
     action: 'As for TargetFailing.',
+  },
+  PhonesUnreachable: {
+    severity: 'warning',
+    effects: { critical: NEW_FAIL, warning: NEW_FAIL },
+    otherwise: 'critical if they are at least half of all registered phones',
+    isOfCluster: true,
+    neverHalts: true,
+    cost: 'Calls to these phones fail until they answer or register again.',
+    action:
+      'Check the network, firewall and NAT between the pods and these phones. A phone that is restarted registers at once.',
   },
   LoginFailing: {
     severity: 'warning',

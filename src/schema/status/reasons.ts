@@ -58,7 +58,7 @@ export const CLUSTER_CONDITIONS = {
   MediaReady: {
     meaning:
       'There are media relays, and all of them answer all pods. Only if the spec has targets with `mediaRelays`.',
-    action: 'If False: check the relays in the message. Their calls have moved to the others.',
+    action: 'If False: check the relays in the message.',
   },
   UpToDate: {
     meaning: 'All pods have the current image and template, and the last pod of the rollout has started.',

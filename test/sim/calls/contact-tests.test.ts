@@ -33,6 +33,9 @@ const problemsOf = (run) => [
   ...new Set(run.pods.flatMap((pod) => contactProblems(run.proxy(pod).pod).map(({ what }) => what))),
 ];
 
+const severitiesOf = (run) =>
+  run.pods.flatMap((pod) => contactProblems(run.proxy(pod).pod).map(({ severity }) => severity));
+
 describe('The contact of a listener', () => {
   it('counts as tested once a test has come back to a pod', async () => {
     const run = await start();
@@ -48,7 +51,7 @@ describe('The contact of a listener', () => {
     expect([statesOf(run), problemsOf(run)]).toEqual([['untested', 'untested', 'untested'], []]);
   });
 
-  it('is a problem while its load balancer is down, and that moves no call', async () => {
+  it('is critical while its load balancer is down, and that moves no call', async () => {
     const run = await start();
     await run.run(10_000);
     const call = run.call('A', { isQuiet: true });
@@ -58,6 +61,7 @@ describe('The contact of a listener', () => {
     expect(problemsOf(run)).toEqual([
       `the contact ${SERVICE} of listener public leads to no pod (tested over UDP)`,
     ]);
+    expect(severitiesOf(run)).toEqual(['critical', 'critical', 'critical']);
     run.sip.emptyServices.clear();
     await run.run(40_000);
     expect([problemsOf(run), run.actors(call)]).toEqual([[], ['A']]);
@@ -76,12 +80,13 @@ describe('The contact of a listener', () => {
     expect(seen).toEqual([]);
   });
 
-  it('is a problem if another host answers there', async () => {
+  it('is only a warning if another host has always answered there', async () => {
     const run = await start({ contact: STRANGER });
     const { send } = run.sip.surroundings(STRANGER);
     run.sip.connect(STRANGER, { receive: (message, from) => send(writeResponse(message, 481), from) });
     await run.run(20_000);
     expect(problemsOf(run)).toEqual([expect.stringContaining('leads to a host that is no pod')]);
+    expect(severitiesOf(run)).toEqual(['warning', 'warning', 'warning']);
   });
 
   it.each([5060, 5080])('is a problem if it has the address of one pod, with port %s', async (port) => {

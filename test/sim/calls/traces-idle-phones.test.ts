@@ -1,4 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
+import { phoneProblems } from '../../../src/proxy/admin/problems/phone-problems.ts';
 import { decodePodMessage } from '../../../src/proxy/cluster/pod-message.ts';
 import { CallWorld, type Layout } from './call-world.ts';
 import { NatPhone } from './endpoints/nat-phone.ts';
@@ -163,5 +164,56 @@ describe('Trace 188: idle phones behind NAT stay reachable, and their keep-alive
     await run.run(2 * INTERVAL_MS);
     await expectRest();
     expect(await unreachedThrough('C')).toEqual([]);
+  });
+});
+
+describe('Unreachable phones', () => {
+  /** The problems that the facts of these pods show at any time. */
+  async function listedWithin(seconds: number, pods = run.pods): Promise<string[]> {
+    const seen = new Set<string>();
+    for (let second = 0; second < seconds; second += 2) {
+      await run.run(2_000);
+      const facts = pods.map((name) => ({ ...run.proxy(name).pod.unreachablePhones.facts, aheadMs: 0 }));
+      for (const { severity, what } of phoneProblems(facts)) seen.add(`${severity}: ${what}`);
+    }
+    return [...seen];
+  }
+
+  it.each([
+    [6, 'warning'],
+    [18, 'critical'],
+  ])('are a problem if %d of 24 fall silent together, until they register again', async (count, severity) => {
+    await start();
+    for (const phone of phones.slice(0, count)) phone.isOn = false;
+    await listedWithin(60);
+    expect(await listedWithin(60)).toEqual([
+      `${severity}: ${count} of 24 registered phones have become unreachable within one minute`,
+    ]);
+    for (const [index, phone] of phones.entries()) {
+      phone.isOn = true;
+      phone.register(run.pods[index % 3]);
+    }
+    await listedWithin(8);
+    expect(await listedWithin(30)).toEqual([]);
+  });
+
+  it('are no problem if they are switched off one after the other', async () => {
+    await start();
+    const seen = [];
+    for (const phone of phones.slice(0, 10)) {
+      phone.isOn = false;
+      seen.push(...(await listedWithin(40)));
+    }
+    expect([seen, silentPhones() >= 9]).toEqual([[], true]);
+  });
+
+  it.each([
+    [true, []],
+    [false, ['warning: 8 of 24 registered phones have become unreachable within one minute']],
+  ])('are counted after the death of their pod unless they answer another one (%s)', async (isOn, listed) => {
+    await start();
+    run.world.node('A').crash();
+    for (const [index, phone] of phones.entries()) if (index % 3 === 0) phone.isOn = isOn;
+    expect((await listedWithin(70, ['B', 'C'])).slice(-1)).toEqual(listed);
   });
 });

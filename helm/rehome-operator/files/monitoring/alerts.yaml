@@ -193,7 +193,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: 'the media relay {{ $labels.relay }} does not answer every pod of {{ $labels.job }}'
-          description: "Its calls have moved to other relays. If no relay is left, calls have no audio, and new calls fail."
+          description: "Calls have to use the other relays of its target. Without one, live calls have no audio, and new calls fail."
           runbook_url: https://github.com/rehome-dev/rehome/blob/main/docs/reference/problems.md#relaydown
       - alert: RehomeCertificateExpiring
         expr: min by (namespace, job, directory) (rehome_certificate_expiration_timestamp_seconds) - time() < 2 * 86400

@@ -9,16 +9,25 @@ type Parts = Pick<Core, 'floatingAddresses' | 'lastingContacts' | 'listeners' | 
 /** Each `contact` that would not help after the loss of a machine. */
 export function contactProblems(parts: Parts): Finding[] {
   const { reports } = parts.lastingContacts;
-  const floating = parts.floatingAddresses.look().flatMap((holding) => wrongHolders(holding, reports));
+  const floating = parts.floatingAddresses
+    .look()
+    .flatMap((holding) => [...wrongHolders(holding, reports), ...missingStandbys(holding)]);
   const faulty = reports.flatMap((report): Finding[] => {
-    const { address, listener, state, target, transport } = report;
+    const { address, hasWorked, listener, state, target, transport } = report;
     const fault = contactFault(report);
     const subject = target === undefined ? `listener ${listener}` : `target ${target}`;
     const what = `the contact ${address} of ${subject} ${fault ?? ''}`;
     if (fault === undefined) return [];
     return state === 'onePod'
       ? [{ kind: 'ContactOnOnePod', subject, what }]
-      : [{ kind: 'ContactUnreachable', subject, what: `${what} (tested over ${transport})` }];
+      : [
+          {
+            kind: 'ContactUnreachable',
+            subject,
+            what: `${what} (tested over ${transport})`,
+            severity: hasWorked ? 'critical' : 'warning',
+          },
+        ];
   });
   return [...floating, ...faulty, ...missedTargets(parts)];
 }
@@ -40,6 +49,20 @@ function wrongHolders(holding: Holding, reports: readonly ContactReport[]): Find
   if (holders.length === 1 || !isComplete || !(wasHeld || isSilent)) return [];
   const what = `no machine has the floating address ${subject}, which keepalived should place by VRRP`;
   return [{ kind: 'FloatingAddressMissing', subject, what }];
+}
+
+/**
+ * Finds the machines on which keepalived does not run. That can be told only if the holder of the address is checked, since
+ * a keepalived.conf need not check the proxy.
+ */
+function missingStandbys({ address: subject, checks, holders }: Holding): Finding[] {
+  const [holder] = holders;
+  const standbys = [...checks].filter(([pod]) => pod !== holder);
+  const idle = standbys.flatMap(([pod, check]) => (check === 'none' ? pod : [])).sort();
+  if (holders.length !== 1 || checks.get(holder ?? '') !== 'recent' || idle.length === 0) return [];
+  const isAlone = idle.length === standbys.length;
+  const what = `keepalived does not check ${idle.join(', ')}, so the floating address ${subject} cannot move ${isAlone ? 'to another machine' : 'there'}`;
+  return [{ kind: 'KeepalivedMissing', subject, what, severity: isAlone ? 'critical' : 'warning' }];
 }
 
 /** The targets whose listener has a `contact`, but not for their transport. */

@@ -4,6 +4,7 @@ import { sumOf } from '../../../common/sum.ts';
 import { LEVELS, type Level } from '../../../schema/reports/problem-kinds.ts';
 import { REFUSAL_RULES, type RefusalRule } from '../../base/refusal-rules.ts';
 import { targetOf, type StepCounts } from '../../cdr/diagnosis/step-counts.ts';
+import type { NeighbourCalls } from '../../cdr/diagnosis/trunk-neighbours.ts';
 import { callsIn, hasPaused, hasStopped, isWorking, type PodCount } from './dominant-faults.ts';
 import { exampleCommand } from './example-command.ts';
 import { atLevel, type Finding } from './problem-list.ts';
@@ -13,6 +14,8 @@ import { atLevel, type Finding } from './problem-list.ts';
  * weighed against the calls of all peers.
  */
 const REFUSED = { calls: 10, share: 0.1 };
+/** The network of a trunk is reported from this many refused calls at one pod. */
+const MIN_OF_NEIGHBOURS = 3;
 /** Refusals are no longer named this long after the last one, in ms. */
 const LISTED_MS = 120_000;
 
@@ -76,6 +79,20 @@ export function refusalProblems(
     const advice = adviceOn(callId, worst.level === 'note');
     return [{ kind: 'CallsRefused', subject: rule, what, advice, ...atLevel(worst.level) }];
   });
+}
+
+/** The networks of trunks from which calls come that the listener does not accept. */
+export function neighbourProblems(networks: readonly NeighbourCalls[]): Finding[] {
+  return networks
+    .filter(({ calls }) => calls >= MIN_OF_NEIGHBOURS)
+    .map(({ address, callId, calls, listener, trunk }) => ({
+      kind: 'CallsRefused',
+      subject: `forbidden_source ${listener} ${trunk}`,
+      what: `at least ${calls} calls from the network of ${trunk} were refused, last from ${address}, which is not in the sources of listener ${listener} (forbidden_source)`,
+      advice: {
+        action: `If ${address} belongs to your carrier or PBX, add it to the sources. Otherwise block it in your firewall. ${exampleCommand(callId)}`,
+      },
+    }));
 }
 
 /** Weighs the recent refusals of a known peer against its own calls; `own` has all its counts. Nothing if they are few. */

@@ -28,7 +28,7 @@ import { tableDigests } from './setting-digests.ts';
 import { deckProblems, tableProblems } from './setting-problems.ts';
 import { pathProblems } from './path-problems.ts';
 import { descriptorProblems, outputProblems } from './process-problems.ts';
-import { relayProblems } from './relay-problems.ts';
+import { deadRelayProblems, relayProblems } from './relay-problems.ts';
 import { targetProblems } from './target-problems.ts';
 import { ProblemList, type Finding } from './problem-list.ts';
 
@@ -85,6 +85,7 @@ export function buildProblems(
     () => peerProblems(given),
     () => contactProblems(given),
     () => relayProblems(given),
+    () => deadRelayProblems(given),
     () => (given.brake.isHolding ? [{ kind: 'MovesHeld', what: given.brake.why }] : []),
     () => waitingCordon(given.config.pod, given.departure.cordonWait),
     () => nameProblems(given.hostNames.failing),

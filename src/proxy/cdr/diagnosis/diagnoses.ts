@@ -7,7 +7,6 @@ import { otherLeg, type DialogRecord, type Leg } from '../../../dialog/record/re
 import type { Cdr } from '../../../schema/reports/cdr.ts';
 import { diagnosisText, faultOf, type CallStep, type Diagnosis } from '../../../schema/reports/diagnoses.ts';
 import type { Runtime } from '../../base/runtime.ts';
-import type { NamedSources } from '../../transport/named-sources.ts';
 import { HEARD_MS, legWithPrivateMedia } from './answered-call.ts';
 import { SHORT_CALL_MS } from './call-tally.ts';
 import { KnownCallers, type Sender } from './known-callers.ts';
@@ -15,6 +14,7 @@ import { failedRequest, type CallSigns, type InviteSigns } from './signs.ts';
 import type { CountKey, Example } from './step-count.ts';
 import { StepCounts } from './step-counts.ts';
 import { Traffic } from './traffic.ts';
+import { TrunkNeighbours, type TrunkNeighboursParts } from './trunk-neighbours.ts';
 import { diagnoseAttempt } from './unanswered-call.ts';
 
 const MAX_CALL_ID = 128;
@@ -33,13 +33,16 @@ const BEYOND_CALLERS: ReadonlySet<Diagnosis> = new Set([
  */
 export class Diagnoses {
   readonly counts: StepCounts;
+  readonly neighbours: TrunkNeighbours;
   readonly traffic: Traffic;
   readonly #runtime: Runtime;
   readonly #callers: KnownCallers;
   /** The callers who have had more than a short call. A scanner whose calls are answered and cut off is not among them. */
   readonly #talkers: KnownCallers;
 
-  constructor(runtime: Runtime, named: NamedSources) {
+  constructor(parts: TrunkNeighboursParts) {
+    const { named, runtime } = parts;
+    this.neighbours = new TrunkNeighbours(parts);
     this.#runtime = runtime;
     this.#callers = new KnownCallers(named);
     this.#talkers = new KnownCallers(named);
@@ -102,12 +105,15 @@ export class Diagnoses {
     const [caller, callee] = record.legs;
     if (cdr.diagnosis === 'refused') {
       this.#countRefusal(cdr, senderOf(caller));
+      this.traffic.withdrawn(record.target);
       return;
     }
     const hasPassed = cdr.diagnosis === 'cancelled' && record.ringMs > 0;
     const wasSent = cdr.destination !== '';
     const called = wasSent ? callee : { ...callee, target: record.target, server: undefined };
     const detail = cdr.endedBy === 'callee' ? cdr.calleeStatusLine.slice(0, 3) : '';
+    // A call that has ended before it had a target or a phone counts for no peer.
+    if (called.target === '' && called.listener === '') return;
     this.#count(record, keyOf('setup', called), hasPassed ? 'normal' : cdr.diagnosis, detail);
     const { diagnosis } = cdr;
     const example = this.#proofOf(record, diagnosis);
@@ -180,8 +186,10 @@ export class Diagnoses {
   }
 
   #countRefusal({ callId, rule }: Cdr, sender: Sender): void {
-    const key = { ...admissionOf(sender), part: rule, isOfStrangers: !this.#callers.has(sender) };
-    this.counts.add(key, 'refused', exampleOf(callId, `${sender.address} on listener ${sender.listener}`));
+    const example = exampleOf(callId, `${sender.address} on listener ${sender.listener}`);
+    const isOfStrangers = !this.#callers.has(sender);
+    if (isOfStrangers && rule === 'forbidden_source' && this.neighbours.add(sender, example.callId)) return;
+    this.counts.add({ ...admissionOf(sender), part: rule, isOfStrangers }, 'refused', example);
   }
 }
 

@@ -1,12 +1,11 @@
-import type { BaseServices } from '../../base/services.ts';
-import type { TransportServices } from '../../transport/services.ts';
 import { Diagnoses } from './diagnoses.ts';
+import type { TrunkNeighboursParts } from './trunk-neighbours.ts';
 
 /** How the calls of this pod have gone. */
 export interface DiagnosisServices {
   readonly diagnoses: Diagnoses;
 }
 
-export function buildDiagnosis({ named, runtime }: BaseServices & TransportServices): DiagnosisServices {
-  return { diagnoses: new Diagnoses(runtime, named) };
+export function buildDiagnosis(given: TrunkNeighboursParts): DiagnosisServices {
+  return { diagnoses: new Diagnoses(given) };
 }

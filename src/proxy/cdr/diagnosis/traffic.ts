@@ -91,11 +91,17 @@ export class Traffic {
     return this.#tallies.get(nameOf(run))?.examples[run.step as RunStep];
   }
 
-  /** A call goes to an address of this target. */
+  /** A call goes to an address of this target. One that goes to a phone has no target, and counts only with its outcome. */
   sent(target: string, isOfKnownCaller: boolean): void {
+    if (target === '') return;
     const figures = this.#ofTarget(target).at(this.#runtime.wallMs());
     figures.sent++;
     if (isOfKnownCaller) figures.offered++;
+  }
+
+  /** The pod has refused a call that it may have counted as sent, so no answer of this target is due. */
+  withdrawn(target: string): void {
+    if (target !== '') this.#ofTarget(target).at(this.#runtime.wallMs()).closed++;
   }
 
   /** A call goes on to the next target of its route, because this one has failed it or is down. */

@@ -17,6 +17,7 @@ import { Refreshes } from './refreshes.ts';
 import { RegisteringFlows } from './registering-flows.ts';
 import { RegistrationRoom } from './registration-room.ts';
 import { Registrations } from './registrations.ts';
+import { UnreachablePhones } from './unreachable-phones.ts';
 
 /** Registered phones: their bindings, and the way to each. */
 export interface LocationServices {
@@ -32,6 +33,7 @@ export interface LocationServices {
   readonly registeringFlows: RegisteringFlows;
   readonly registrationRoom: RegistrationRoom;
   readonly registrations: Registrations;
+  readonly unreachablePhones: UnreachablePhones;
 }
 
 type Given = BaseServices & TransportServices & ClusterServices & TransactionsServices;
@@ -47,7 +49,8 @@ export function buildLocation(given: Given): LocationServices {
     natNeighbours: new NatNeighbours(bindingSearch, given.monotonicMs, given.mesh.suspectAfterMs),
   };
   const parts = { ...searches, awaitedPhones, flowProbes: new FlowProbes(searches) };
-  const phones: Phones = new Phones({ ...parts, keepAlive: new NatKeepAlive(parts) });
+  const keepAlive = new NatKeepAlive(parts);
+  const phones: Phones = new Phones({ ...parts, keepAlive });
   const flowSearch = new FlowSearch(parts);
   given.inbox.on('findPhone', (from, sought) => {
     flowSearch.answer(from, sought);
@@ -71,5 +74,6 @@ export function buildLocation(given: Given): LocationServices {
     refreshes: new Refreshes(parts),
     registeringFlows: new RegisteringFlows(given),
     registrationRoom: new RegistrationRoom(parts),
+    unreachablePhones: new UnreachablePhones({ ...parts, keepAlive }),
   };
 }

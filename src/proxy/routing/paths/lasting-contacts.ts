@@ -96,7 +96,7 @@ export class LastingContacts {
     return [...ofListeners, ...ofTargets.values()];
   }
 
-  #stateOf(given: Given): Pick<ContactReport, 'pod' | 'state'> {
+  #stateOf(given: Given): Pick<ContactReport, 'hasWorked' | 'pod' | 'state'> {
     const { addresses, connections, reach } = this.#parts;
     const watch = this.#watches.get(keyOf(given));
     const hosts = [hostOf(given), ...(watch?.hosts ?? [])];
@@ -106,7 +106,8 @@ export class LastingContacts {
     const { entry, hasWorked, key } = watch.row;
     const others = reach.sitePods.map((each) => reach.entryOf(each, key));
     const isOnLink = entry.state === 'silent' && hosts.some((host) => connections.isOnLink?.(host));
-    return { state: contactReach({ own: entry, others, hasWorked, isOnLink }) };
+    const state = contactReach({ own: entry, others, hasWorked, isOnLink });
+    return hasWorked && (state === 'silent' || state === 'foreign') ? { state, hasWorked } : { state };
   }
 
   /** Starts the tests that are due. Returns whether the config still has a lasting Contact. */

@@ -5,7 +5,7 @@ import { accountTableWith } from '../all/accounts.ts';
 import type { CallEnds, CallWishes } from '../endpoints/people.ts';
 import { Phones } from '../endpoints/phones.ts';
 import { pick } from '../endpoints/pick.ts';
-import { addressOf, PHONES } from '../sip-network.ts';
+import { addressOf, PBX, PHONES } from '../sip-network.ts';
 import { WatchedWorld, WITH_RELAYS } from './watched-world.ts';
 
 const MINUTE_MS = 60_000;
@@ -136,4 +136,46 @@ test('calls that end with their pod are no problem of a peer', async () => {
   await world.run(45_000);
   expect(world.calls.cdrs.map(({ diagnosis }) => diagnosis)).toEqual(Array(12).fill('bye_lost'));
   expect(world.problems).toEqual([]);
+});
+
+test.each([
+  ['192.0.2.2', ['warning']],
+  ['192.0.3.1', []],
+])(
+  'refused calls from %s, at a listener for 192.0.2.1, give the problems %j',
+  async (address, severities) => {
+    const world = await new WatchedWorld({}, { forPhones: { sources: ['192.0.2.1'] } }).start();
+    const sender = stranger(world, `${address}:5060`);
+    for (const pod of 'ABC'.repeat(4)) sender.call(pod);
+    await world.run(6_000);
+    expect(world.problems).toMatchObject(
+      severities.map((severity) => ({
+        kind: 'CallsRefused',
+        severity,
+        what: expect.stringContaining(address),
+      })),
+    );
+    expect(world.notes).toHaveLength(1 - severities.length);
+    await world.run(300_000);
+    expect(world.problems).toEqual([]);
+  },
+);
+
+test('a neighbour of a server is a stranger at a listener that does not accept that server', async () => {
+  const world = await new WatchedWorld({}, { forPhones: { sources: ['192.0.2.1'] } }).start();
+  const sender = stranger(world, PBX.replace(/\d+:/, '222:'));
+  for (const pod of 'ABC'.repeat(4)) sender.call(pod);
+  await world.run(6_000);
+  expect([world.problems, world.notes.map(({ kind }) => kind)]).toEqual([[], ['CallsRefused']]);
+});
+
+test('calls to phones, and calls that the pod refuses after choosing a target, are not taken for unanswered ones', async () => {
+  const world = await new WatchedWorld().start();
+  const { traffic } = world.calls.proxy('A').pod.diagnoses;
+  for (let call = 0; call < 100; call++) {
+    for (const target of ['', 'pbx']) traffic.sent(target, true);
+    traffic.withdrawn('pbx');
+  }
+  await world.run(90_000);
+  expect([world.problems, world.notes]).toEqual([[], []]);
 });

@@ -32,9 +32,23 @@ const ENTRIES = [...KINDS.keys(), 'OfALaterRelease'].flatMap((kind) =>
   LEVELS.map((level) => entry(kind, level)),
 );
 
+/** Whether the pods are ready, and whether each of their relays answers. */
+interface Scene {
+  readonly isReady: boolean;
+  readonly relays: readonly boolean[];
+}
+
+const relaysOf = (ups: readonly boolean[]) => ({ mediaRelays: ups.map((up) => ({ target: 'x', up })) });
+
 /** What each claim of a first line needs. */
-function falseClaimsIn(text: string, entries: readonly Entry[], isReady: boolean): string[] {
-  const effects = entries.map(effectOf);
+function falseClaimsIn(text: string, entries: readonly Entry[], { isReady, relays }: Scene): string[] {
+  // All shards of a scene have an owner.
+  const settled = { ownerless: 'work', needRelay: relays.includes(true) ? 'work' : 'mayFail' };
+  const effects = entries.map(effectOf).map((each) => ({
+    ...each,
+    newCalls: settled[each.newCalls] ?? each.newCalls,
+    liveCalls: settled[each.liveCalls] ?? each.liveCalls,
+  }));
   const harms = effects
     .flatMap(({ liveCalls, newCalls }) => [liveCalls, newCalls])
     .filter((each) => each !== 'work');
@@ -44,11 +58,14 @@ function falseClaimsIn(text: string, entries: readonly Entry[], isReady: boolean
     [/Other calls work/, isReady && harms.every((each) => each.endsWith('AtTarget'))],
     [/are protected/, isReady && !isExposed && harms.length === 0],
     [/not (all )?protected/, !isReady || isExposed],
-    [/keep their audio/, effects.every(({ liveCalls }) => ['work', 'ownerless'].includes(liveCalls))],
+    [/keep their audio/, effects.every(({ liveCalls }) => ['work', 'cutOff'].includes(liveCalls))],
     [/Some (other )?calls fail/, harms.includes('someFail')],
     [/may fail/, harms.length > 0],
     [/not work/, harms.includes('failAtTarget')],
     [/cannot call in/, harms.includes('noneFromTarget')],
+    [/fail if they are sent/, harms.includes('failAtAddress')],
+    [/fail if they need/, harms.includes('failAtRelays')],
+    [/cannot be held/, harms.includes('cutOff')],
     [/No pod takes/, !isReady],
     [/CDRs are being lost/, effects.some(({ losesCdrs }) => losesCdrs)],
   ];
@@ -62,11 +79,14 @@ test('no set of problems gives a first line with a false claim', () => {
     ...ENTRIES.flatMap((one, at) => ENTRIES.slice(at).map((other) => [one, other])),
     ...Array.from({ length: 5_000 }, (_, at) => Array.from({ length: at % 8 }, any)),
   ];
-  const wrong = [true, false].flatMap((ready) => {
-    const pods = podsWith({ ready });
+  const scenes = [true, false].flatMap((isReady) =>
+    [true, false].map((up) => ({ isReady, relays: [false, up] })),
+  );
+  const wrong = scenes.flatMap((scene) => {
+    const pods = podsWith({ ready: scene.isReady, ...relaysOf(scene.relays) });
     return sets.flatMap((set) => {
       const { text } = verdictOf(pods, set);
-      const claims = falseClaimsIn(text, set, ready);
+      const claims = falseClaimsIn(text, set, scene);
       return claims.length === 0
         ? []
         : { text, claims, set: set.map(({ kind, severity }) => `${kind} ${severity}`) };
@@ -93,3 +113,49 @@ test.each([
 ])('%s as %s gives the first line "%s"', (kind, severity, text) => {
   expect(verdictOf(podsWith(), [entry(kind, severity)]).text).toBe(text);
 });
+
+const NO_RELAY = 'New calls fail if they need a media relay of x, and live calls may have no audio.';
+
+test.each([
+  [
+    'one relay is left',
+    [false, true],
+    [],
+    /^Calls work, but are not all protected against the failure of a media relay/,
+  ],
+  ['no pod has a relay', [false, false], [PODS], NO_RELAY],
+  ['one pod has no relay', [false, false], [['edge-0']], /^Some calls may fail/],
+  ['pods without the kind NoRelay have no relay', [false, false], [], /^Some calls may fail/],
+])('the first line says what follows if %s', (_title, relays, reporters, text) => {
+  const entries = [
+    entry('RelayDown', 'critical'),
+    ...reporters.map((pods) => entry('NoRelay', 'critical', { pods })),
+  ];
+  expect(verdictOf(podsWith(relaysOf(relays)), entries).text).toMatch(text);
+});
+
+const CONTACT = { listener: 'public', address: '192.0.2.10:5060', transport: 'UDP', state: 'reached' };
+
+test.each([
+  ['silent', '192.0.2.10:5060, and'],
+  ['reached', '192.0.2.10:5060 over TCP, and'],
+])('of a contact that is %s over UDP and dead over TCP, the first line names "%s"', (state, text) => {
+  const contacts = [
+    { ...CONTACT, state },
+    { ...CONTACT, transport: 'TCP', state: 'silent' },
+  ];
+  expect(verdictOf(podsWith({ contacts }), [entry('ContactUnreachable', 'critical')]).text).toBe(
+    `New calls fail if they are sent to ${text} some calls cannot be held or hung up.`,
+  );
+});
+
+test.each([
+  [[], 'Some calls may fail.'],
+  [['edge-2'], PROTECTED],
+])(
+  'if the only pod with news knows the holders %j of a floating address, the first line is "%s"',
+  (holders, text) => {
+    const [first, ...others] = podsWith({ contacts: [{ ...CONTACT, holders: [] }] });
+    expect(verdictOf([{ ...first, contacts: [{ ...CONTACT, holders }] }, ...others], []).text).toBe(text);
+  },
+);

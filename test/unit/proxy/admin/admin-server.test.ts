@@ -62,6 +62,15 @@ describe('AdminServer', () => {
     expect((await fetch(`${url}/livez`)).status).toBe(200);
   });
 
+  test("a check of /readyz from the pod's machine is noted, unless a load balancer sends it", async () => {
+    const noted: string[] = [];
+    for (const path of ['/readyz', '/readyz?readyPods=2', '/livez']) {
+      server.onLocalCheck = () => noted.push(path);
+      await fetch(url + path);
+    }
+    expect(noted).toEqual(['/readyz']);
+  });
+
   test.each([
     ['isolated', '?readyPods=2', 410],
     ['isolated', '?readyPods=0', 503],
