@@ -118,11 +118,6 @@ export function acknowledge(open: Editable<OpenRequest>): void {
   open.answer = '';
 }
 
-/** Stops waiting for the ACKs of an endpoint. */
-export function giveUpAcks({ open }: EditableRecord, from: LegIndex): void {
-  for (const each of open) if (each.from === from && each.answer !== '') acknowledge(each);
-}
-
 /** Removes a finished request. */
 export function closeRequest(record: EditableRecord, open: OpenRequest): void {
   record.open = record.open.filter((other) => other !== open);

@@ -17,6 +17,7 @@ import {
   type MediaSession,
   type Replacement,
   type ReplacementCause,
+  type OpenRequest,
 } from '../../dialog/record/record.ts';
 import { asAnswer } from '../../sip/index.ts';
 
@@ -169,7 +170,7 @@ export function forgetLeg(replacement: Editable<Replacement>, { callId }: Pick<L
 }
 
 /** An ACK for the other endpoint, and the answer that it carries; '' for none. */
-interface OwedAck {
+export interface OwedAck {
   readonly cseq: number;
   readonly sdp: string;
 }
@@ -177,10 +178,13 @@ interface OwedAck {
 /** Closes the INVITEs of a lost server that the other endpoint has accepted. Returns the ACKs that the pod has to send in its place. */
 export function takeOwedAcks(record: EditableRecord, leg: LegIndex): OwedAck[] {
   const owed = record.open.filter(({ answer, from }) => from === leg && answer !== '');
-  return owed.map((open) => {
-    const needsAnswer = open.lateOffer && !open.settled && open.offer !== '';
-    const sdp = needsAnswer ? asAnswer(repeatedDescription(record, otherLeg(leg)), open.offer) : '';
-    acknowledge(open);
-    return { cseq: open.cseqOut, sdp };
-  });
+  return owed.map((open) => takeOwedAck(record, open));
+}
+
+/** Closes an INVITE whose 2xx will get no ACK from its sender. */
+export function takeOwedAck(record: EditableRecord, open: Editable<OpenRequest>): OwedAck {
+  const needsAnswer = open.lateOffer && !open.settled && open.offer !== '';
+  const sdp = needsAnswer ? asAnswer(repeatedDescription(record, otherLeg(open.from)), open.offer) : '';
+  acknowledge(open);
+  return { cseq: open.cseqOut, sdp };
 }

@@ -14,7 +14,7 @@ import type { TransactionAccount } from '../transactions/transaction-bytes.ts';
 import type { Flow } from '../transport/flow.ts';
 import { mayFollow, type CallPhase, type PhaseName } from './call-phase.ts';
 import { whyNot, type Action, type Leases, type Obstacle } from './call-rights.ts';
-import { ruleOf, type Activity, type Intent } from './operations/operation-rules.ts';
+import { ruleOf, type Activity, type Intent, isOutlasted } from './operations/operation-rules.ts';
 import { OperationSlot } from './operations/operation-slot.ts';
 
 /** The caller's leg and the callee's. */
@@ -227,12 +227,14 @@ export class Call implements MediaCall {
     return whyNot(this.#events.leases, this, action);
   }
 
-  /** Whether nothing is under way that `intent` has to wait for. */
-  isFreeFor(intent: Intent): boolean {
-    return !ruleOf(intent).waitsFor.some((activity) => this.#has(activity));
+  /** Whether nothing is under way that `intent` has to wait for, if it has waited for `waitedMs` already. */
+  isFreeFor(intent: Intent, waitedMs = 0): boolean {
+    return !ruleOf(intent).waitsFor.some(
+      (activity) => this.has(activity) && !isOutlasted(activity, waitedMs),
+    );
   }
 
-  #has(activity: Activity): boolean {
+  has(activity: Activity): boolean {
     const { open, refers } = this.record;
     switch (activity) {
       case 'offer':
@@ -243,6 +245,10 @@ export class Call implements MediaCall {
         return this.record.transfer !== undefined || refers.some(({ isOver }) => !isOver);
       case 'queue':
         return this.outbox.isWaiting;
+      case 'requests':
+        return this.transactions.bytes > 0;
+      case 'offers':
+        return this.slot.offers !== undefined;
       case 'askingCaller':
         return this.slot.offers?.isAsking(0) === true;
       case 'askingCallee':

@@ -270,17 +270,15 @@ export class LegService {
     const { durability, isOwn = false, status, text } = response;
     const { method, toTag } = server.request;
     const needsAck = durability === 'answer' && acceptsInvite({ method, status });
-    if (!isOwn && toTag !== '')
-      gateways.noteOwnResponse(call[EDIT].legs[from], server.flow, { method, status });
+    if (toTag !== '') gateways.noteOwnResponse(call[EDIT].legs[from], server.flow, { method, status });
     if (durability === 'answer' && sites.exist) call[EDIT].negotiatedMs = runtime.wallMs();
     const send = (): void => {
       transactions.respond(server, status, text);
-      if (needsAck && isOwn) this.answers.repeat(call);
+      if (needsAck) this.answers.sent(call, from, server.flow, isOwn);
       then?.();
     };
     if (durability && call.phase.name !== 'ended') writer.save(call, durability, send);
     else send();
-    if (needsAck && !isOwn) this.answers.sent(call, from, server.flow);
   }
 
   /**

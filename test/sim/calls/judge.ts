@@ -39,6 +39,7 @@ const NOTHING_ELSE = {
   relays: [],
   away: [],
   leftovers: [],
+  overdue: [],
 };
 
 /** Judges calls as their endpoints and a billing system would, by all rules. All calls must be over. */

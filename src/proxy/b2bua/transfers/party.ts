@@ -3,8 +3,8 @@ import type { Dialling, Transfer } from '../../../dialog/record/transfer-record.
 import { answeredDraft } from '../../../policy/replacement/invite.ts';
 import { ringLimitIn } from '../../../policy/replacement/referral.ts';
 import type { HeaderLine, SipMessage } from '../../../sip/index.ts';
+import { LONGEST_TRANSFER_MS } from '../../calls/operations/operation-rules.ts';
 import type { CallEnd } from '../../cdr/cdr.ts';
-import { LONGEST_TRANSFER_MS } from './transfer-reports.ts';
 
 /** How long a new party may ring if its route has no `timeouts`, in ms. */
 const RING_MS = 60_000;

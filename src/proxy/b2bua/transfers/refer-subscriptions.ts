@@ -3,11 +3,12 @@ import { isInDialog } from '../../../dialog/messages/in-dialog-check.ts';
 import type { DialogRecord, Leg, LegIndex } from '../../../dialog/record/record.ts';
 import { referrerOf } from '../../../policy/replacement/transfer-steps.ts';
 import { H, headerParam, parseDeltaSeconds, withoutParam, type HeaderLine } from '../../../sip/index.ts';
+import { LONGEST_TRANSFER_MS } from '../../calls/operations/operation-rules.ts';
 import type { ReceivedRequest } from '../requests/request-takers.ts';
 import type { Responder } from '../requests/responder.ts';
 import type { ServerHandle } from '../../transactions/handles.ts';
 import type { RunningTransfer } from './running-transfer.ts';
-import { LONGEST_TRANSFER_MS, type TransferReports } from './transfer-reports.ts';
+import { type TransferReports } from './transfer-reports.ts';
 
 const LONGEST_SECONDS = LONGEST_TRANSFER_MS / 1_000;
 

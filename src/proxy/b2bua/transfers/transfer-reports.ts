@@ -15,6 +15,7 @@ import type { Obstacle } from '../../calls/call-rights.ts';
 import type { Call } from '../../calls/call.ts';
 import type { CallCloser } from '../../calls/ending/call-closer.ts';
 import type { CallWriter } from '../../calls/call-writer.ts';
+import { LONGEST_TRANSFER_MS } from '../../calls/operations/operation-rules.ts';
 import type { Operations } from '../../calls/operations/operations.ts';
 import type { LegService, NewRequest } from '../../calls/leg-service.ts';
 import type { Pacer, Turn } from '../../calls/pacer.ts';
@@ -24,8 +25,6 @@ import type { FormerLegs } from '../../calls/leg-swap/former-legs.ts';
 import type { Listeners } from '../../transport/listeners.ts';
 import { untilCopied, type RunningTransfer } from './running-transfer.ts';
 
-/** How long a transfer may take at most, and so its subscription. */
-export const LONGEST_TRANSFER_MS = 600_000;
 /** How often the last NOTIFY is sent at most, if it is challenged, overtaken or unanswered. */
 const MAX_SENDINGS = 3;
 const REPEAT_MS = 500;

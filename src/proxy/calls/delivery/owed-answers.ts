@@ -49,11 +49,12 @@ export class OwedAnswers {
   }
 
   /**
-   * A 2xx has been sent along `flow` to leg `to`. If that is UDP but the other leg is not, the pod retransmits the 2xx
-   * itself, since many endpoints retransmit only over UDP.
+   * A 2xx has been sent along `flow` to leg `to`. The pod retransmits a 2xx that `isOwn`. It also does so if the
+   * flow is UDP but the other leg is not, since many endpoints retransmit only over UDP.
    */
-  sent(call: Call, to: LegIndex, flow: Flow): void {
-    if (flow.transport === 'UDP' && call.record.legs[otherLeg(to)].transport !== 'UDP') this.repeat(call);
+  sent(call: Call, to: LegIndex, flow: Flow, isOwn = false): void {
+    if (isOwn || (flow.transport === 'UDP' && call.record.legs[otherLeg(to)].transport !== 'UDP'))
+      this.repeat(call);
   }
 
   /**

@@ -41,12 +41,11 @@ export class CallChecks {
   perform(call: Call, nowMs: number): void {
     const { liveness } = this.#parts;
     for (const leg of BOTH_LEGS) {
-      if (this.#legDueMs(call, leg) > nowMs || !liveness.mayAsk(call, leg)) continue;
+      const dueMs = this.#legDueMs(call, leg);
+      if (dueMs > nowMs || !liveness.mayAsk(call, leg)) continue;
       const mayStray = this.#straysSinceMs(call, leg) < Infinity;
       liveness.ask(call, leg, mayStray ? 'strayBye' : 'longCall', {
-        // A check must not overtake a lost request, such as a digit, or the endpoint would refuse that request's
-        // retransmission.
-        isWanted: () => call.transactions.bytes === 0 && call.isFreeFor('change'),
+        isWanted: () => call.isFreeFor('check', nowMs - dueMs),
         done: (answer) => {
           if (answer === 'gone') this.#missedBye(call, leg, mayStray);
         },

@@ -26,6 +26,7 @@ import type { Rehoming } from '../rehoming/rehoming.ts';
 import type { NextHops } from '../../routing/next-hop/next-hop.ts';
 import type { SilentEndpoints } from '../../routing/paths/silent-endpoints.ts';
 import type { Deadlines } from './call-reviews.ts';
+import type { CallWaits } from './call-waits.ts';
 import { KeepAlive, type KeepAliveParts } from './keep-alive.ts';
 import type { LostConnections } from './lost-connections.ts';
 import type { MediaWatch } from './media-watch.ts';
@@ -49,6 +50,7 @@ const NO_MEDIA: Ending = {
 };
 
 export interface CallTimerParts {
+  readonly callWaits: CallWaits;
   readonly closer: CallCloser;
   readonly config: ProxyConfig;
   readonly leaving: LeavingPods;
@@ -130,7 +132,8 @@ export class CallTimers implements Deadlines {
   }
 
   dueMs(call: Call, nowMs: number): number {
-    const { callChecks, gateways, lostConnections, mediaWatch, phoneLegs, siteReach } = this.#parts;
+    const { callChecks, callWaits, gateways, lostConnections, mediaWatch, phoneLegs, siteReach } =
+      this.#parts;
     const { record } = call;
     const dueMs = Math.min(
       nowMs + phoneLegs.waitMs(record),
@@ -145,6 +148,7 @@ export class CallTimers implements Deadlines {
       dueMs,
       this.#deadlineMs(record, nowMs),
       lostConnections.answerDueMs(call),
+      callWaits.dueMs(call, nowMs),
       record.subscription ? Infinity : Math.min(callChecks.dueMs(call), this.#keepAlive.dueMs(call)),
     );
   }
@@ -166,13 +170,14 @@ export class CallTimers implements Deadlines {
   }
 
   perform(call: Call, nowMs: number): void {
-    const { callChecks, lostConnections, mediaWatch, phoneLegs, siteReach } = this.#parts;
+    const { callChecks, callWaits, lostConnections, mediaWatch, phoneLegs, siteReach } = this.#parts;
     const { record } = call;
     phoneLegs.check(record);
     if (record.media && mediaWatch.isSilent(call) && call.may('act')) this.#end(call, NO_MEDIA);
     // No BYE is sent to the endpoints, since a site that seems dead may be alive after all (protocol §11).
     if (siteReach.isGivenUp(record) && call.may('act')) this.#parts.closer.close(call, 'site_lost');
     if (call.phase.name !== 'up') return;
+    callWaits.perform(call, nowMs);
     lostConnections.checkAnswer(call, nowMs);
     if (this.#deadlineMs(record, nowMs) <= nowMs) this.#checkDeadlines(call, nowMs);
     if (record.subscription) return;

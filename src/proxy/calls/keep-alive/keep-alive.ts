@@ -1,19 +1,14 @@
 import { abilitiesOf } from '../../../dialog/record/leg-abilities.ts';
-import { giveUpAcks } from '../../../dialog/record/open-request.ts';
 import type { LegIndex } from '../../../dialog/record/record.ts';
 import type { ProxyConfig } from '../../../schema/config/proxy-config.ts';
 import type { Runtime } from '../../base/runtime.ts';
 import { type Call, type KeepAliveState, BOTH_LEGS } from '../call.ts';
 import type { Ending } from '../ending/call-closer.ts';
-import type { CallWriter } from '../call-writer.ts';
 import type { Answer } from '../liveness/cross-check.ts';
 import type { Liveness } from '../liveness/liveness.ts';
 import { KEEP_ALIVE } from '../liveness/purposes.ts';
 import type { LostCalls } from '../ending/lost-calls.ts';
 import type { SilentEndpoints } from '../../routing/paths/silent-endpoints.ts';
-
-/** How long the ACK of a 2xx may take, in ms (RFC 3261 §13.3.1.4: 64*T1). */
-const ACK_LIMIT_MS = 32_000;
 
 /** How often to check whether the other pods have tried to reach a call's silent endpoint, in ms. */
 const OPINION_POLL_MS = 1_000;
@@ -32,7 +27,6 @@ export interface KeepAliveParts {
    */
   readonly refresh: (call: Call, leg: LegIndex, done: (hasResponded: boolean) => void) => boolean;
   readonly silentEndpoints: SilentEndpoints;
-  readonly writer: CallWriter;
 }
 
 /** Asks endpoints that have been silent for a response, and finds calls whose endpoints are gone (RFC 5057 §5.1). */
@@ -121,12 +115,6 @@ export class KeepAlive {
    * res_pjsip_dlg_options, but none ignores a re-INVITE. Returns false if the refresh has to wait.
    */
   #refresh(call: Call, leg: LegIndex, state: KeepAliveState): boolean {
-    // Overdue ACKs are given up, or an endpoint that has vanished before its ACK would seem to be in an exchange
-    // forever.
-    if (this.#runtime.wallMs() - state.atMs >= ACK_LIMIT_MS)
-      this.#parts.writer.edit(call, (record) => {
-        giveUpAcks(record, leg);
-      });
     return this.#parts.refresh(call, leg, (hasResponded) => {
       if (hasResponded) noteAlive(state, this.#runtime.wallMs());
       else this.#silent(call, leg, state);

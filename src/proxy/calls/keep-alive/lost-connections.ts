@@ -92,7 +92,7 @@ export class LostConnections {
   checkAnswer(call: Call, nowMs: number): void {
     const { record } = call;
     if (this.answerDueMs(call) >= nowMs) return;
-    if (record.legs[0].transport !== 'UDP') this.#rehome(call, 0);
+    if (record.legs[0].transport !== 'UDP') this.#rehome(call, 0, nowMs);
     else if (nowMs - record.answeredMs < SENDER_TIMEOUT_MS) this.#repeatAnswer(call);
   }
 
@@ -141,7 +141,7 @@ export class LostConnections {
     for (const lost of this.#lost) {
       if (!this.#isNeeded(lost)) {
         this.#lost.delete(lost);
-      } else if (this.#rehome(lost.call, lost.leg)) {
+      } else if (this.#rehome(lost.call, lost.leg, lost.lostMs)) {
         this.#lost.delete(lost);
         if (++begun === MAX_PER_ROUND) break;
       }
@@ -159,10 +159,11 @@ export class LostConnections {
   }
 
   /** Begins to re-home a leg that has lost its connection. Returns false if that has to wait. */
-  #rehome(call: Call, leg: LegIndex): boolean {
+  #rehome(call: Call, leg: LegIndex, lostMs: number): boolean {
     const { rehoming, runtime } = this.#parts;
     const { outbox, record } = call;
-    if (!call.isFreeFor('newConnection') || outbox.isWaiting || !call.may('act')) return false;
+    if (!call.isFreeFor('newConnection', runtime.wallMs() - lostMs) || outbox.isWaiting || !call.may('act'))
+      return false;
     const side = leg === 0 ? 'caller' : 'callee';
     runtime.decisions.aboutCall(
       record,

@@ -2,6 +2,7 @@ import type { Core } from '../core.ts';
 import type { RehomingServices } from '../rehoming/services.ts';
 import { CallReviews } from './call-reviews.ts';
 import { CallTimers } from './call-timers.ts';
+import { CallWaits } from './call-waits.ts';
 import { LostConnections } from './lost-connections.ts';
 import { MediaWatch } from './media-watch.ts';
 import { PhoneLegs } from './phone-legs.ts';
@@ -26,6 +27,7 @@ export function buildKeepAlive(given: Given): KeepAliveServices {
     mediaWatch,
     phoneLegs,
     callChecks,
+    callWaits: new CallWaits(given),
   });
   const timers = new CallReviews(given.runtime, given.calls, deadlines);
   followSurroundings(given, timers);

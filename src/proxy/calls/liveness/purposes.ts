@@ -14,7 +14,7 @@ export const KEEP_ALIVE: Ending = {
 };
 
 /** Why a pod asks whether an endpoint is still in its call. */
-export type Purpose = 'keepAlive' | 'longCall' | 'strayBye' | 'lostNode' | 'restart' | 'move';
+export type Purpose = 'keepAlive' | 'longCall' | 'missingAck' | 'strayBye' | 'lostNode' | 'restart' | 'move';
 
 /** How the checks for one purpose are made. */
 export interface PurposeRule {
@@ -37,6 +37,8 @@ export interface PurposeRule {
 export const PURPOSES: Readonly<Record<Purpose, PurposeRule>> = {
   keepAlive: { priority: 'check', ending: KEEP_ALIVE, isKeepAlive: true },
   longCall: { priority: 'check', ending: KEEP_ALIVE, isPrecaution: true, isRoutine: true },
+  /** The ACK may only have been lost, so its absence is no reason to end the call. */
+  missingAck: { priority: 'retry', ending: KEEP_ALIVE, isPrecaution: true, isRoutine: true },
   /** The endpoint was re-homed, and may have sent its BYE to a former pod. */
   strayBye: { priority: 'check', isPrecaution: true },
   /** A load balancer may have led the BYE to a node that is lost. */

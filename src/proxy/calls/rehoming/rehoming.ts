@@ -104,9 +104,10 @@ export class Rehoming {
     if (!this.refresh(call, leg, observer)) settle('cannotTell');
   }
 
-  /** Re-homes a leg whose connection has died with another pod. The call has no offers under way. */
+  /** Re-homes a leg whose connection has died with another pod. If offers are under way, it becomes part of them. */
   reconnect(call: Call, leg: LegIndex): void {
-    this.begin(call, { ...this.#sameOwner(call), refresh: leg, hasFailed: true }, {});
+    if (call.slot.offers) this.refresh(call, leg, {});
+    else this.begin(call, { ...this.#sameOwner(call), refresh: leg, hasFailed: true }, {});
   }
 
   /** Sends these legs a re-INVITE, because what they are offered has changed. */

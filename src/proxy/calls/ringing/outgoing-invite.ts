@@ -29,7 +29,7 @@ export class OutgoingInvite implements ClientUser {
   #cancelReasons: readonly string[] | undefined;
   #isCancelSent = false;
 
-  /** With `ringingLimitMs`, the INVITE is cancelled if no other response follows a provisional one for that time. */
+  /** With `ringingLimitMs`, the INVITE is cancelled if it has no final response that long after its first provisional one. */
   constructor(parts: OutgoingInviteParts, invite: ClientRequest, ringingLimitMs?: number) {
     this.#parts = parts;
     this.#invite = invite;
@@ -43,8 +43,8 @@ export class OutgoingInvite implements ClientUser {
   }
 
   response(message: SipMessage): void {
-    this.#stopLimit();
     if (message.status < 200) this.#provisional();
+    else this.#stopLimit();
     this.#user.response(message);
   }
 
@@ -110,7 +110,7 @@ export class OutgoingInvite implements ClientUser {
   #provisional(): void {
     if (this.#cancelReasons) this.#sendCancel(this.#cancelReasons);
     if (this.#ringingLimitMs === undefined) return;
-    this.#limit = this.#parts.wheel.set(this.#ringingLimitMs, () => {
+    this.#limit ??= this.#parts.wheel.set(this.#ringingLimitMs, () => {
       this.cancel();
     });
   }

@@ -8,6 +8,7 @@ export const SAFETY: readonly Rule[] = [
   'no request reaches another account',
   'no call ends on the word of a third party',
   'a server with FirstOnly gets nothing else',
+  'every wait ends',
 ];
 
 /** Nor may any load break these, if nothing else fails. */

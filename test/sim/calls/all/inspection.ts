@@ -1,3 +1,9 @@
+import type { Call } from '../../../../src/proxy/calls/call.ts';
+import {
+  DEADLINES_MS,
+  isOutlasted,
+  type Wait,
+} from '../../../../src/proxy/calls/operations/operation-rules.ts';
 import type { CallWorld } from '../call-world.ts';
 import type { PhoneDialog } from '../endpoints/phone-dialog.ts';
 import type { Peer } from '../peers/peer.ts';
@@ -5,6 +11,9 @@ import type { Remark, WireEntry } from '../rules/history.ts';
 import type { Stage } from './stage.ts';
 import { firstCallerOf } from '../../../../src/dialog/record/either-leg.ts';
 import { decodeRecord } from '../../../../src/dialog/record/snapshot.ts';
+
+/** A wait begins and ends with a review of its call, and a pod may be paused for 5 s at both times. */
+const LATE_REVIEW_MS = 12_000;
 
 /** The live calls that have no owner, or an end that sends neither to that pod nor to the gateway in its own site. */
 export function awayFromOwner(stage: Stage): Remark[] {
@@ -86,6 +95,39 @@ export function watchAnswers(stage: Stage): Remark[] {
       unprotected.push({ call, text: `${call} is answered, and only ${pods[0]} has it` });
   });
   return unprotected;
+}
+
+/**
+ * Collects the waits that outlast their deadline while the pod may act for the call, and no site is partitioned. A call that is
+ * not up waits only for the end of its phase.
+ */
+export function watchWaits(stage: Stage): Remark[] {
+  const { network, run } = stage;
+  const overdue: Remark[] = [];
+  const waits = (Object.keys(DEADLINES_MS) as Wait[]).filter((wait) => !isOutlasted(wait, Infinity));
+  const begins = new WeakMap<Call, Map<Wait, number>>();
+  const look = (pod: string, call: Call): void => {
+    const { mesh, siteReach } = run.proxy(pod).pod;
+    const counts = (wait: Wait): boolean =>
+      mesh.mayAct(call.record.shard) && !siteReach.hasOutage && ['up', wait].includes(call.phase.name);
+    const since = (wait: Wait): number => begins.get(call)?.get(wait) ?? network.nowMs;
+    const open = new Map(
+      waits.filter((wait) => call.has(wait) && counts(wait)).map((wait) => [wait, since(wait)]),
+    );
+    begins.set(call, open);
+    for (const [wait, sinceMs] of open)
+      if (network.nowMs - sinceMs > DEADLINES_MS[wait] + LATE_REVIEW_MS)
+        overdue.push({
+          call: firstCallerOf(call.record).callId,
+          text: `still waits for "${wait}" at ${pod}`,
+        });
+  };
+  const round = (): void => {
+    for (const pod of stage.running) for (const call of run.proxy(pod).pod.calls.values()) look(pod, call);
+    network.after(500, round);
+  };
+  round();
+  return overdue;
 }
 
 /** Transactions outlive their calls by half a minute. */

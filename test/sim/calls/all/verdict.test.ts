@@ -38,6 +38,7 @@ async function afterLoss(act: (run: CallWorld) => Promise<void> | void): Promise
     relays: [],
     away: [],
     leftovers: [],
+    overdue: [],
   });
 }
 

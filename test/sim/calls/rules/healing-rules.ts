@@ -18,6 +18,7 @@ export const HEALING_RULES = {
   'the ends of a call hear each other': strayMedia,
   'a live call is at its owner': (history: History) => remarksOn(history, history.seen.away),
   'no pod keeps an ended call': (history: History) => remarksOn(history, history.seen.leftovers),
+  'every wait ends': (history: History) => remarksOn(history, history.seen.overdue),
 } as const;
 
 /** The 2xx of the dialogs that were live at that time: the caller's first. */

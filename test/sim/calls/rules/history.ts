@@ -80,6 +80,8 @@ export interface Observations {
   readonly away: readonly Remark[];
   /** What the pods had in the end. */
   readonly leftovers: readonly Remark[];
+  /** What calls have waited for beyond its deadline. */
+  readonly overdue: readonly Remark[];
 }
 
 /** The message that shows a breach of a rule, and what is wrong with it. */
