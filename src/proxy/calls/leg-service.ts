@@ -5,6 +5,7 @@
 // 3. A 2xx to an INVITE is repeated until its ACK, unless its author does that (RFC 3261 §13.3.1.4).
 // 4. A request takes the best path to its endpoint, gets credentials for a challenge, and is retransmitted only while
 //    the pod may do so.
+// 5. A 481 reaches a feature only if it proves that the call is over (`EndProofs`). Otherwise the request has failed.
 //
 // The service has no state of its own: all that it knows of a leg is in the record.
 
@@ -17,13 +18,7 @@ import { buildLegRequest, type LegRequest } from '../../dialog/messages/local-re
 import { applyRequest, applyResponse, type Applied } from '../../dialog/record/apply.ts';
 import { hasReferrerLeft } from '../../dialog/record/either-leg.ts';
 import { abilitiesOf } from '../../dialog/record/leg-abilities.ts';
-import {
-  otherLeg,
-  type DialogRecord,
-  type EditableRecord,
-  type Leg,
-  type LegIndex,
-} from '../../dialog/record/record.ts';
+import { otherLeg, type EditableRecord, type Leg, type LegIndex } from '../../dialog/record/record.ts';
 import { H, type HeaderLine, type SipMessage, MAGIC_COOKIE } from '../../sip/index.ts';
 import { editableOf, type Dialog, EDIT } from '../base/edit-key.ts';
 import type { Sites } from '../base/sites.ts';
@@ -37,9 +32,10 @@ import { flowTo, type Flow, sourceOf, legAt } from '../transport/flow.ts';
 import type { KnownTargets } from '../transport/known-targets.ts';
 import type { Listeners } from '../transport/listeners.ts';
 import type { CallWriter, Durability } from './call-writer.ts';
-import type { Call } from './call.ts';
+import { Call } from './call.ts';
 import { OwedAnswers, type OwedAnswerParts } from './delivery/owed-answers.ts';
 import type { OwedResponses } from './delivery/owed-responses.ts';
+import { deniesCall, type Doubt, type EndProofs } from './liveness/end-proofs.ts';
 import { withChangedLeg } from './liveness/invented-dialog.ts';
 import { OutgoingInvite, TIMER_C_MS } from './ringing/outgoing-invite.ts';
 import {
@@ -55,8 +51,8 @@ import { allowingTransfers } from './transferred-calls.ts';
 /** How often a BYE is repeated with credentials. */
 const MAX_CHALLENGES = 2;
 
-/** The result of a check that an agent does not get. It proves nothing. */
-const NOT_ASKED = 503;
+/** The result of a check that an agent does not get, or whose 481 the call's audio contradicts. */
+const NO_PROOF = 503;
 
 /** The requests that ask whether an endpoint knows a dialog. */
 export type PingMethod = 'OPTIONS' | 'INFO';
@@ -92,14 +88,21 @@ export interface NewRequest extends Omit<LegRequest, 'cseq' | 'hop'>, Pick<OwnRe
   readonly edit?: ((text: string) => string) | undefined;
 }
 
+export type Failure = Doubt | 'timeout' | 'transport';
+
+/** Like a `ClientUser`, for a request inside a dialog. */
+export interface LegUser extends Required<ClientUser> {
+  failed(cause: Failure): void;
+}
+
 /** The callbacks by which the sender of an `OwnRequest` learns its outcome. */
 export interface OwnRequestUser {
   /**
    * If the response is a challenge that the target's credentials can answer, `credentials` are the headers for a retry.
    */
   response(message: SipMessage, flow: Flow, credentials: readonly HeaderLine[] | undefined): void;
-  /** No final response came, or the request could not be sent. */
-  failed(flow: Flow, cause: 'timeout' | 'transport'): void;
+  /** No final response came, the request could not be sent, or its 481 proves nothing. */
+  failed(flow: Flow, cause: Failure): void;
   /** Whether a later request has replaced this one, which is then neither retransmitted nor copied to a new path. */
   isSuperseded?(): boolean;
 }
@@ -126,6 +129,13 @@ export interface Forwarded extends ForwardedRequest {
   readonly applied: Applied;
 }
 
+/** The endpoint of a leg, and the path to it. */
+interface Receiver {
+  readonly dialog: Dialog;
+  readonly leg: LegIndex;
+  readonly flow: Flow;
+}
+
 /** A request as it has come. `vias` are those that its responses need. */
 interface Arrival {
   readonly flow: Flow;
@@ -137,6 +147,7 @@ const NOT_FORWARDED: ForwardedRequest = { branch: '', credentials: undefined, cs
 
 export interface LegServiceParts extends OwedByesParts, OwedAnswerParts {
   readonly credentials: Credentials;
+  readonly endProofs: EndProofs;
   readonly knownTargets: KnownTargets;
   readonly listeners: Listeners;
   readonly nextHops: NextHops;
@@ -311,9 +322,8 @@ export class LegService {
   passOn(
     { call, from, server }: LegTransaction,
     sent: Pick<ClientRequest, 'branch' | 'flow' | 'mayRetransmit' | 'text'>,
-    user: ClientUser,
+    user: LegUser,
   ): void {
-    const { runtime, transactions } = this.#parts;
     const { method } = server.request;
 
     const request = {
@@ -325,13 +335,8 @@ export class LegService {
       leg: call.record.legs[otherLeg(from)],
       mayRetransmit: () => sent.mayRetransmit?.() !== false && call.may('repeat'),
     };
-    if (method !== 'INVITE') {
-      transactions.openClient(request, user);
-      return;
-    }
-    const invite = new OutgoingInvite({ transactions, wheel: runtime.wheel }, request, TIMER_C_MS);
-    server.cancel = (cancel) => invite.cancel(cancel.all(H.Reason));
-    invite.send(user);
+    const invite = this.#transact(call, otherLeg(from), request, user);
+    if (invite) server.cancel = (cancel) => invite.cancel(cancel.all(H.Reason));
   }
 
   /** Writes a request with the next CSeq of a leg, and sends it. False if this pod lacks the leg's listener. */
@@ -358,7 +363,11 @@ export class LegService {
       ? allowingTransfers(this.#parts.knownTargets, { record }, leg, request.text)
       : request.text;
     this.#parts.nextHops.ofLeg(record, leg, (flow) => {
-      this.#openAt(flow, record, { method, text: viaOver(text, flow.transport), branch, isPrivate }, user);
+      this.#openAt(
+        { dialog, leg, flow },
+        { method, text: viaOver(text, flow.transport), branch, isPrivate },
+        user,
+      );
     });
   }
 
@@ -430,13 +439,14 @@ export class LegService {
         else done(undefined, status);
       },
       failed: (_flow, failure) => {
-        done(registered.mayHaveShutOut(target, gateway) ? 'unregistered' : failure);
+        const cause = failure === 'timeout' ? failure : 'transport';
+        done(registered.mayHaveShutOut(target, gateway) ? 'unregistered' : cause);
       },
     };
     const send = (hop: Hop, flow: Flow): void => {
       gateway = registered.podFor(target);
       const text = buildLegRequest(dialog, leg, { method: 'BYE', hop, cseq, extraHeaders });
-      this.#openAt(flow, dialog, { method: 'BYE', text, branch: hop.branch, isPrivate }, user);
+      this.#openAt({ dialog, leg, flow }, { method: 'BYE', text, branch: hop.branch, isPrivate }, user);
     };
     this.#withHop(dialog, leg, send, done);
   }
@@ -445,14 +455,14 @@ export class LegService {
   ping(dialog: Dialog, leg: LegIndex, ping: Ping, done: (status: number) => void): void {
     const record = editableOf(dialog);
     if (!abilitiesOf(record.legs[leg]).takesChecks) {
-      done(NOT_ASKED);
+      done(NO_PROOF);
       return;
     }
     const { cseq = takeCSeq(record.legs[leg], record.epoch), localTag, method, through } = ping;
     const extraHeaders = method === 'INFO' ? [INFO_TYPE] : [];
     const written = localTag === undefined ? record : withChangedLeg(record, leg, { localTag });
-    const failed = (): void => {
-      done(408);
+    const failed = (_flow?: Flow, cause?: Failure): void => {
+      done(cause === 'audio' ? NO_PROOF : 408);
     };
     const response = ({ status }: SipMessage): void => {
       if (status >= 200) done(status);
@@ -466,7 +476,7 @@ export class LegService {
           buildLegRequest(written, leg, { method, hop, cseq, extraHeaders }),
           flow.transport,
         );
-        this.#openAt(flow, record, { method, text, branch: hop.branch }, { response, failed });
+        this.#openAt({ dialog, leg, flow }, { method, text, branch: hop.branch }, { response, failed });
       },
       failed,
     );
@@ -503,8 +513,9 @@ export class LegService {
     return isDue ? allowingTransfers(this.#parts.knownTargets, call, to, text) : text;
   }
 
-  #openAt(flow: Flow, record: DialogRecord, request: OwnRequest, user: OwnRequestUser): void {
-    const { credentials, runtime, siteReach, transactions } = this.#parts;
+  #openAt({ dialog, flow, leg }: Receiver, request: OwnRequest, user: OwnRequestUser): void {
+    const { credentials, siteReach } = this.#parts;
+    const record = editableOf(dialog);
     const response = (message: SipMessage): void => {
       const answer = credentials.answer(message, { text: request.text, flow });
       user.response(message, flow, answer === 'refused' ? undefined : answer);
@@ -517,7 +528,7 @@ export class LegService {
       flow,
       mayRetransmit: () => user.isSuperseded?.() !== true && (isPrivate || siteReach.mayRefresh(record)),
     };
-    const client: ClientUser = {
+    const client: LegUser = {
       response,
       // Even a malformed 2xx shows that the endpoint has accepted the request.
       unusable: response,
@@ -525,10 +536,35 @@ export class LegService {
         user.failed(flow, cause);
       },
     };
+    this.#transact(dialog, leg, sent, client);
+  }
+
+  /** Opens the transaction of a request, and has its 481 judged. Returns an INVITE, which can be cancelled. */
+  #transact(
+    dialog: Dialog,
+    leg: LegIndex,
+    request: ClientRequest,
+    user: LegUser,
+  ): OutgoingInvite | undefined {
+    const { endProofs, runtime, transactions } = this.#parts;
+    const response = (message: SipMessage): void => {
+      if (message.status !== 481 || !(dialog instanceof Call) || !deniesCall(dialog, message))
+        user.response(message);
+      else
+        endProofs.judge(dialog, leg, sent.flow, (doubt) => {
+          if (doubt) user.failed(doubt);
+          else user.response(message);
+        });
+    };
+    const client = { ...user, response };
     // An INVITE gets Timer C, since some endpoints never send a final response if the call ends or moves meanwhile.
-    if (method === 'INVITE')
-      new OutgoingInvite({ transactions, wheel: runtime.wheel }, sent, TIMER_C_MS).send(client);
-    else transactions.openClient(sent, client);
+    const invite =
+      request.method === 'INVITE'
+        ? new OutgoingInvite({ transactions, wheel: runtime.wheel }, request, TIMER_C_MS)
+        : undefined;
+    const sent = invite ?? transactions.openClient(request, client);
+    invite?.send(client);
+    return invite;
   }
 
   /**

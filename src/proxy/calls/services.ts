@@ -12,6 +12,7 @@ import { storeAnswerSources } from './delivery/answer-sources.ts';
 import { CallCloser } from './ending/call-closer.ts';
 import { CallTable, type Calls } from './call-table.ts';
 import { CopyWaits } from './copy-waits.ts';
+import { EndProofs } from './liveness/end-proofs.ts';
 import { Liveness } from './liveness/liveness.ts';
 import { FormerCalls } from './former-calls.ts';
 import { InheritedCallee } from './ringing/inherited-callee.ts';
@@ -37,6 +38,7 @@ export interface CallsServices {
   readonly claims: RequestClaims;
   readonly closer: CallCloser;
   readonly copies: CopyWaits;
+  readonly endProofs: EndProofs;
   readonly liveness: Liveness;
   readonly formerCalls: FormerCalls;
   readonly gaps: ServiceGaps;
@@ -76,6 +78,7 @@ export function buildCalls(given: Given): CallsServices {
     calls,
     claims: new RequestClaims(runtime, given),
     copies: new CopyWaits(runtime.wheel),
+    endProofs: new EndProofs(given),
     formerCalls: new FormerCalls(),
     gaps: new ServiceGaps(given),
     lateByes: new LateByes(runtime, given),

@@ -10,6 +10,7 @@ import { KnownTargets } from './known-targets.ts';
 import { Listeners } from './listeners.ts';
 import { NamedSources } from './named-sources.ts';
 import type { SipConnections, Sockets } from './sockets.ts';
+import { TranslatedFlows } from './translated-flows.ts';
 import { Wire } from './wire.ts';
 
 /** The sockets of this pod, and the addresses of names. */
@@ -23,6 +24,7 @@ export interface TransportServices {
   readonly names: EndpointNames;
   readonly sourceHosts: SourceHosts;
   readonly targetHosts: TargetHosts;
+  readonly translatedFlows: TranslatedFlows;
   readonly wire: Wire;
 }
 
@@ -60,6 +62,7 @@ export function buildTransport(
     }),
     sourceHosts,
     targetHosts,
+    translatedFlows: new TranslatedFlows(targetHosts, runtime.wallMs),
     wire: new Wire(runtime, sockets),
   };
 }

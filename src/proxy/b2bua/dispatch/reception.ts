@@ -1,4 +1,5 @@
 import { H, identifyingPart, parseMessage, SipMessage } from '../../../sip/index.ts';
+import type { TranslatedFlows } from '../../transport/translated-flows.ts';
 import type { Logins } from '../registrar/logins.ts';
 import type { FloodGuard } from '../admission/flood-guard.ts';
 import type { TrustBoundary } from '../admission/trust-boundary.ts';
@@ -25,6 +26,7 @@ export interface ReceptionParts {
   readonly runtime: Runtime;
   readonly sharedConnections: SharedConnections;
   readonly stun: StunKeepAlives;
+  readonly translatedFlows: TranslatedFlows;
   readonly trunkFlows: TrunkFlows;
   readonly trustBoundary: TrustBoundary;
 }
@@ -39,7 +41,7 @@ export class Reception {
 
   /** The message in what a socket of this pod has read; undefined if nothing more is to be done with it. */
   read(text: string, flow: Flow): SipMessage | undefined {
-    const { floodGuard, notes, runtime, sharedConnections, stun } = this.#parts;
+    const { floodGuard, notes, runtime, sharedConnections, stun, translatedFlows } = this.#parts;
     if (stun.receive(text, flow)) return undefined;
     if (floodGuard.drops(text, flow)) {
       notes.banned(text);
@@ -47,6 +49,7 @@ export class Reception {
     }
     const message = this.parse(text, flow);
     if (!message || (!message.isRequest && sharedConnections.passBack(message, flow))) return undefined;
+    translatedFlows.note(message, flow);
     runtime.decisions.tap?.parsed?.(message);
     return message;
   }

@@ -21,7 +21,7 @@ import type { CallCloser } from '../../calls/ending/call-closer.ts';
 import { noteResult } from '../../calls/liveness/call-signs.ts';
 import type { CallWriter, Durability } from '../../calls/call-writer.ts';
 import { refusesBye, type ByeFailure } from '../../calls/ending/owed-byes.ts';
-import type { LegService, LegTransaction } from '../../calls/leg-service.ts';
+import type { LegService, LegTransaction, Failure, LegUser } from '../../calls/leg-service.ts';
 import { withHeader } from '../../calls/replaced-calls.ts';
 import type { GatewayPods } from '../../cluster/reach/gateway-pods.ts';
 import type { SiteReach } from '../../cluster/reach/site-reach.ts';
@@ -211,9 +211,9 @@ export class InDialogExchange implements WaitingRequest {
           this.#postpone();
         else this.#receiveUnknown(message, answered);
       },
-      failed: (cause: 'timeout' | 'transport'): void => {
-        if (this.#isInterrupted) return;
-        if (cause === 'timeout' || !this.#hold(sent, connection)) this.#failed(cause);
+      failed: (cause: Failure): void => {
+        if (this.#isInterrupted || (cause === 'transport' && this.#hold(sent, connection))) return;
+        this.#failed(cause === 'timeout' ? cause : 'transport');
       },
       unusable: (success: SipMessage): void => {
         if (!this.#isInterrupted) this.#endUnusable(success);
@@ -224,7 +224,7 @@ export class InDialogExchange implements WaitingRequest {
     });
   }
 
-  #send({ branch, text }: Written, flow: Flow, user: ClientUser): void {
+  #send({ branch, text }: Written, flow: Flow, user: LegUser): void {
     const { call, from, server } = this.#start;
     const { absent, legService } = this.#parts;
     const to = otherLeg(from);

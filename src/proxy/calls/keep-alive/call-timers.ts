@@ -11,8 +11,6 @@ import type { Runtime } from '../../base/runtime.ts';
 import type { CallCloser, Ending } from '../ending/call-closer.ts';
 import { type Call, BOTH_LEGS } from '../call.ts';
 import type { CallWriter } from '../call-writer.ts';
-import type { Liveness } from '../liveness/liveness.ts';
-import type { LostCalls } from '../ending/lost-calls.ts';
 import type { LegService } from '../leg-service.ts';
 import { peersOf, type Pacer, type Turn } from '../pacer.ts';
 import type { GatewayPods } from '../../cluster/reach/gateway-pods.ts';
@@ -27,7 +25,7 @@ import type { NextHops } from '../../routing/next-hop/next-hop.ts';
 import type { SilentEndpoints } from '../../routing/paths/silent-endpoints.ts';
 import type { Deadlines } from './call-reviews.ts';
 import type { CallWaits } from './call-waits.ts';
-import { KeepAlive, type KeepAliveParts } from './keep-alive.ts';
+import type { KeepAlive, KeepAliveParts } from './keep-alive.ts';
 import type { LostConnections } from './lost-connections.ts';
 import type { MediaWatch } from './media-watch.ts';
 import type { PhoneLegs } from './phone-legs.ts';
@@ -54,12 +52,11 @@ export interface CallTimerParts {
   readonly closer: CallCloser;
   readonly config: ProxyConfig;
   readonly leaving: LeavingPods;
-  readonly liveness: Liveness;
   readonly gateways: GatewayPods;
-  readonly lostCalls: LostCalls;
   readonly lostConnections: LostConnections;
   readonly mediaWatch: MediaWatch;
   readonly mesh: MeshView;
+  readonly newKeepAlive: (callbacks: Pick<KeepAliveParts, 'lost' | 'refresh'>) => KeepAlive;
   readonly nextHops: NextHops;
   readonly pacer: Pacer;
   readonly phoneLegs: PhoneLegs;
@@ -113,7 +110,7 @@ export class CallTimers implements Deadlines {
           });
         },
       });
-    this.#keepAlive = new KeepAlive(runtime, { ...parts, lost, refresh });
+    this.#keepAlive = parts.newKeepAlive({ lost, refresh });
   }
 
   begin(): boolean {

@@ -5,6 +5,7 @@ import type { Runtime } from '../../base/runtime.ts';
 import { type Call, type KeepAliveState, BOTH_LEGS } from '../call.ts';
 import type { Ending } from '../ending/call-closer.ts';
 import type { Answer } from '../liveness/cross-check.ts';
+import type { EndProofs } from '../liveness/end-proofs.ts';
 import type { Liveness } from '../liveness/liveness.ts';
 import { KEEP_ALIVE } from '../liveness/purposes.ts';
 import type { LostCalls } from '../ending/lost-calls.ts';
@@ -17,6 +18,7 @@ type Settings = NonNullable<ProxyConfig['calls']['keepAlive']>;
 
 export interface KeepAliveParts {
   readonly config: ProxyConfig;
+  readonly endProofs: EndProofs;
   readonly liveness: Liveness;
   /** Ends a call whose endpoint is silent. */
   readonly lost: (call: Call, ending: Ending) => void;
@@ -125,16 +127,28 @@ export class KeepAlive {
    * Ends the call of a silent endpoint, unless another pod reaches the endpoint, or it is heard while that pod tries.
    */
   #silent(call: Call, leg: LegIndex, state: KeepAliveState): void {
-    const { lost, lostCalls, silentEndpoints } = this.#parts;
+    const { silentEndpoints } = this.#parts;
     if (!call.may('act') || call.keepAlive?.[leg] !== state) return;
     const silence = silentEndpoints.of(call.record, leg);
-    if (silence === 'confirmed' && !lostCalls.serverGone(call, leg, 'silent')) lost(call, KEEP_ALIVE);
+    if (silence === 'confirmed') this.#endUnlessAudio(call, leg, state);
     if (silence !== 'open') return;
     state.isAsked = true;
     this.#runtime.wheel.set(OPINION_POLL_MS, () => {
       state.isAsked = false;
       call.noteChange();
       if (!state.isHeard) this.#silent(call, leg, state);
+    });
+  }
+
+  #endUnlessAudio(call: Call, leg: LegIndex, state: KeepAliveState): void {
+    const { endProofs, lost, lostCalls } = this.#parts;
+    state.isAsked = true;
+    endProofs.hasAudio(call, (hasAudio) => {
+      state.isAsked = false;
+      call.noteChange();
+      if (hasAudio) noteAlive(state, this.#runtime.wallMs());
+      else if (call.keepAlive?.[leg] === state && !lostCalls.serverGone(call, leg, 'silent'))
+        lost(call, KEEP_ALIVE);
     });
   }
 }

@@ -3,6 +3,7 @@ import type { RehomingServices } from '../rehoming/services.ts';
 import { CallReviews } from './call-reviews.ts';
 import { CallTimers } from './call-timers.ts';
 import { CallWaits } from './call-waits.ts';
+import { KeepAlive } from './keep-alive.ts';
 import { LostConnections } from './lost-connections.ts';
 import { MediaWatch } from './media-watch.ts';
 import { PhoneLegs } from './phone-legs.ts';
@@ -28,6 +29,7 @@ export function buildKeepAlive(given: Given): KeepAliveServices {
     phoneLegs,
     callChecks,
     callWaits: new CallWaits(given),
+    newKeepAlive: (callbacks) => new KeepAlive(given.runtime, { ...given, ...callbacks }),
   });
   const timers = new CallReviews(given.runtime, given.calls, deadlines);
   followSurroundings(given, timers);

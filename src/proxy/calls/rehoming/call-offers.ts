@@ -21,14 +21,14 @@ import type { Calls } from '../call-table.ts';
 import type { CallWriter } from '../call-writer.ts';
 import type { LateByes } from '../ending/late-byes.ts';
 import type { LostCalls } from '../ending/lost-calls.ts';
+import type { EndProofs } from '../liveness/end-proofs.ts';
 import type { Run } from '../operations/operation-run.ts';
 import type { OwnOffers } from '../operations/operation-slot.ts';
 import type { Operations } from '../operations/operations.ts';
 import type { OwedResponses } from '../delivery/owed-responses.ts';
-import type { LegService } from '../leg-service.ts';
+import type { LegService, Failure } from '../leg-service.ts';
 import type { Pacer, Turn } from '../pacer.ts';
 import type { GatewayPods } from '../../cluster/reach/gateway-pods.ts';
-import type { MeshView } from '../../cluster/mesh-view.ts';
 import type { SiteReach } from '../../cluster/reach/site-reach.ts';
 import type { MediaSessions } from '../../media/media-sessions.ts';
 import type { NextHops } from '../../routing/next-hop/next-hop.ts';
@@ -45,12 +45,12 @@ export interface CallOfferParts {
   readonly absent: AbsentEndpoints;
   readonly calls: Calls;
   readonly closer: CallCloser;
+  readonly endProofs: EndProofs;
   readonly gateways: GatewayPods;
   readonly lateByes: LateByes;
   readonly listeners: Listeners;
   readonly lostCalls: LostCalls;
   readonly media: MediaSessions;
-  readonly mesh: MeshView;
   readonly nextHops: NextHops;
   readonly operations: Operations;
   readonly owedResponses: OwedResponses;
@@ -296,7 +296,7 @@ export class CallOffers implements OwnOffers {
   }
 
   #send(effect: RehomeEffect & { type: 'request' }): void {
-    const { gateways, lostCalls, media, mesh, reached, legService, runtime, silentEndpoints } = this.#parts;
+    const { gateways, legService, media, reached, runtime } = this.#parts;
     const { leg, method, cseq } = effect;
     const call = this.#call;
     const sentOn = call.record.legs[leg];
@@ -325,16 +325,37 @@ export class CallOffers implements OwnOffers {
         });
       },
       failed: (flow, cause) => {
-        if (isReplaced(call.record, leg, sentOn)) return;
-        const isAwaited = cause === 'transport' && this.#awaits(leg);
-        // Silence towards a pod without the lease proves nothing about the endpoint.
-        const mayCount = !isAwaited && mesh.mayAct(call.record.shard) && this.#reachesOthers(flow);
-        const silence = mayCount ? silentEndpoints.of(call.record, leg) : 'onlyHere';
-        if (mayCount && silence === 'onlyHere') this.#rehomed?.noteAlive(leg);
-        if (cause === 'timeout' && silence !== 'onlyHere' && lostCalls.serverGone(call, leg, 'silent'))
-          return;
-        this.notify({ type: 'silence', leg, cseq, othersReached: silence === 'confirmed' });
+        if (!isReplaced(call.record, leg, sentOn)) this.#failed(effect, flow, cause);
       },
+    });
+  }
+
+  #failed({ cseq, leg }: RehomeEffect & { type: 'request' }, flow: Flow, cause: Failure): void {
+    const { lostCalls, silentEndpoints } = this.#parts;
+    const call = this.#call;
+    const report = (othersReached: boolean): void => {
+      this.notify({ type: 'silence', leg, cseq, othersReached });
+    };
+    const isAwaited = cause === 'transport' && this.#awaits(leg);
+    const isSilent = cause === 'timeout' || cause === 'transport';
+    // Silence towards a pod without the lease proves nothing about the endpoint.
+    const mayCount = isSilent && !isAwaited && call.may('conclude') && this.#reachesOthers(flow);
+    const silence = mayCount ? silentEndpoints.of(call.record, leg) : 'onlyHere';
+    if (cause === 'audio' || (mayCount && silence === 'onlyHere')) this.#rehomed?.noteAlive(leg);
+    if (silence === 'onlyHere') report(false);
+    else
+      this.#listen(leg, (hasAudio) => {
+        if (hasAudio || cause !== 'timeout' || !lostCalls.serverGone(call, leg, 'silent'))
+          report(!hasAudio && silence === 'confirmed');
+      });
+  }
+
+  /** Asks the relay before silence may end the call. `use` is dropped if the leg gets another endpoint meanwhile. */
+  #listen(leg: LegIndex, use: (hasAudio: boolean) => void): void {
+    const call = this.#call;
+    const silent = call.record.legs[leg];
+    this.#parts.endProofs.hasAudio(call, (hasAudio) => {
+      if (!isReplaced(call.record, leg, silent)) use(hasAudio);
     });
   }
 
@@ -345,7 +366,11 @@ export class CallOffers implements OwnOffers {
     return absent.add(this.#call, leg, (isBack) => {
       // Its absence is ignored during a partition, since the endpoint may still be connected to a pod on the other
       // side.
-      if (isBack || siteReach.silenceCounts(this.#call.record)) this.notify({ type: 'awaited', leg, isBack });
+      if (isBack) this.notify({ type: 'awaited', leg, isBack });
+      else if (siteReach.silenceCounts(this.#call.record))
+        this.#listen(leg, (hasAudio) => {
+          if (!hasAudio) this.notify({ type: 'awaited', leg, isBack });
+        });
     });
   }
 

@@ -3,6 +3,7 @@ import type { TimerEntry, TimingWheel } from '../../../runtime/timing-wheel.ts';
 import { hasProvisional, parseMessage, SipMessage } from '../../../sip/index.ts';
 import type { ClientHandle, ClientRequest, ClientUser } from '../../transactions/handles.ts';
 import type { Transactions } from '../../transactions/transactions.ts';
+import type { Path } from '../../transport/path.ts';
 
 const IGNORE: ClientUser = {
   response: () => undefined,
@@ -94,6 +95,11 @@ export class OutgoingInvite implements ClientUser {
   writeCancel(reasons: readonly string[] = []): string | undefined {
     const invite = this.#client && parseMessage(this.#client.tx.request);
     return invite instanceof SipMessage ? buildCancel(invite, reasons) : undefined;
+  }
+
+  /** The path that the INVITE has taken last. */
+  get flow(): Path {
+    return (this.#client ?? this.#invite).flow;
   }
 
   /** Whether the INVITE has had a provisional response, and no final one. */
