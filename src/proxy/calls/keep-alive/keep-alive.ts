@@ -10,6 +10,7 @@ import type { Liveness } from '../liveness/liveness.ts';
 import { KEEP_ALIVE } from '../liveness/purposes.ts';
 import type { LostCalls } from '../ending/lost-calls.ts';
 import type { SilentEndpoints } from '../../routing/paths/silent-endpoints.ts';
+import { offersOf } from '../rehoming/call-offers.ts';
 
 /** How often to check whether the other pods have tried to reach a call's silent endpoint, in ms. */
 const OPINION_POLL_MS = 1_000;
@@ -54,8 +55,8 @@ export class KeepAlive {
   }
 
   /**
-   * Sends a request to each endpoint that is due. An endpoint that is being re-homed is skipped, since it gets requests
-   * anyway.
+   * Sends a request to each endpoint that is due. An endpoint that is being re-homed gets requests anyway, which
+   * take the place of the OPTIONS.
    */
   perform(call: Call, nowMs: number): void {
     const { config, liveness } = this.#parts;
@@ -65,8 +66,10 @@ export class KeepAlive {
     for (const leg of BOTH_LEGS) {
       const state = states[leg];
       if (state.isHeard && !state.isAsked) noteAlive(state, nowMs);
-      if (dueMsOf(state, settings) > nowMs || !liveness.mayAsk(call, leg)) continue;
-      if (state.answers === false) this.#refresh(call, leg, state);
+      if (dueMsOf(state, settings) > nowMs) continue;
+      if (!liveness.mayAsk(call, leg)) {
+        if (hasMissedOffers(call, leg, nowMs - state.atMs, settings)) this.#silent(call, leg, state);
+      } else if (state.answers === false) this.#refresh(call, leg, state);
       else this.#ask(call, leg, state);
     }
   }
@@ -160,6 +163,17 @@ export class KeepAlive {
 function dueMsOf({ answers, atMs, isAsked, isHeard }: KeepAliveState, { everyMs, misses }: Settings): number {
   if (isAsked) return Infinity;
   return isHeard ? 0 : atMs + (answers === false ? misses * everyMs : everyMs);
+}
+
+/** Whether an endpoint has left as many of the pod's offers unanswered as it may miss OPTIONS, and for as long. */
+function hasMissedOffers(
+  call: Call,
+  leg: LegIndex,
+  silentMs: number,
+  { everyMs, misses }: Settings,
+): boolean {
+  const offers = offersOf(call);
+  return offers?.isDue(leg) === true && offers.misses[leg] >= misses && silentMs >= misses * everyMs;
 }
 
 /** The endpoint has sent something. If it has ignored every OPTIONS so far, it gets re-INVITEs instead. */

@@ -80,6 +80,8 @@ export function offersOf({ slot: { offers } }: Call): CallOffers | undefined {
  */
 export class CallOffers implements OwnOffers {
   readonly kind: 'rehome' | 'refresh';
+  /** For each leg, the requests in a row that its endpoint has not answered. */
+  readonly misses: [number, number] = [0, 0];
   readonly #parts: CallOfferParts;
   readonly #call: Call;
   readonly #job: RehomeJob;
@@ -306,6 +308,7 @@ export class CallOffers implements OwnOffers {
       isSuperseded: () => REHOMES.has(method) && this.#job.legs[leg].cseq > cseq,
       response: (message, flow, credentials) => {
         if (isReplaced(call.record, leg, sentOn)) return;
+        this.misses[leg] = 0;
         reached.add(flow, runtime.monotonicMs());
         this.#rehomed?.responded(leg, message, flow);
         legService.noteResponse(call, leg, flow, message);
@@ -331,11 +334,12 @@ export class CallOffers implements OwnOffers {
   }
 
   #failed({ cseq, leg }: RehomeEffect & { type: 'request' }, flow: Flow, cause: Failure): void {
-    const { lostCalls, silentEndpoints } = this.#parts;
+    const { lostCalls, silentEndpoints, siteReach } = this.#parts;
     const call = this.#call;
     const report = (othersReached: boolean): void => {
       this.notify({ type: 'silence', leg, cseq, othersReached });
     };
+    if (cause !== 'audio' && call.may('act') && siteReach.silenceCounts(call.record)) this.misses[leg]++;
     const isAwaited = cause === 'transport' && this.#awaits(leg);
     const isSilent = cause === 'timeout' || cause === 'transport';
     // Silence towards a pod without the lease proves nothing about the endpoint.
