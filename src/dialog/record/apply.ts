@@ -104,7 +104,8 @@ export function applyResponse(
   const { response, request } = exchange;
   // The request's dialog is no longer in the record: another phone has answered meanwhile. The response is ignored.
   if (request.toTag !== '' && legOfRequest(record, request) === undefined) return NOTHING;
-  if (request.toTag !== '' && provesAlive(response.status)) {
+  const isProof = request.toTag !== '' && provesAlive(response.status);
+  if (isProof) {
     noteInCall(record.legs[from], sent.nowMs);
     if (request.method !== 'BYE') noteSender(record.legs[otherLeg(from)], sent.nowMs);
   }
@@ -118,9 +119,10 @@ export function applyResponse(
     case 'BYE':
       return isLastToBye(response.status) && record.state !== 'early' ? endCall(record) : NOTHING;
     default:
-      return record.subscription
-        ? applySubscriptionResponse(record, record.subscription, { ...exchange, from }, sent.nowMs)
-        : NOTHING;
+      if (record.subscription)
+        return applySubscriptionResponse(record, record.subscription, { ...exchange, from }, sent.nowMs);
+      // The next owner bills the call until the last proof that it knows of.
+      return isProof ? changed({}) : NOTHING;
   }
 }
 

@@ -126,11 +126,12 @@ export function emptyLeg(): EditableLeg {
     lastInvite: undefined,
     aliveMs: FRACTION,
     isUnconfirmed: false,
+    attendedMs: FRACTION,
   });
 }
 
 function withoutAliveTime(leg: EditableLeg): EditableLeg {
-  leg.aliveMs = 0;
+  leg.aliveMs = leg.attendedMs = 0;
   return leg;
 }
 

@@ -24,16 +24,16 @@ export function provesAlive(status: number): boolean {
   return status >= 200 && status < 500 && status !== 481 && status !== 408;
 }
 
-/** Notes that a BYE of this endpoint may have reached no pod since `sinceMs`. An earlier BYE would have been seen. */
+/** Notes that a BYE of this endpoint may have reached no pod since `sinceMs`. That is no proof of life until then. */
 export function noteUnattended(leg: EditableLeg, sinceMs: number): void {
   if (leg.isUnconfirmed) return;
-  leg.aliveMs = Math.max(leg.aliveMs, sinceMs);
+  leg.attendedMs = sinceMs;
   leg.isUnconfirmed = true;
 }
 
 /**
  * When both endpoints were last known to be in a call that ends at `endMs`. `isFound` is true if the pod has found the
- * call to be over without seeing a hang-up.
+ * call to be over without seeing a hang-up. Only proofs count then, since an endpoint may vanish without a BYE.
  */
 export function lastAliveOf(
   { answeredMs, hangUp, legs }: DialogRecord,
@@ -44,7 +44,8 @@ export function lastAliveOf(
   for (const leg of legs) {
     if (!leg.isUnconfirmed && !isFound) continue;
     const hasHungUp = !isFound && hangUp !== undefined && leg === legs[hangUp.by];
-    aliveMs = Math.min(aliveMs, Math.max(leg.aliveMs, hasHungUp ? endMs - REPEATS_MS : 0));
+    const attendedMs = isFound ? 0 : leg.attendedMs;
+    aliveMs = Math.min(aliveMs, Math.max(leg.aliveMs, attendedMs, hasHungUp ? endMs - REPEATS_MS : 0));
   }
   return Math.max(answeredMs, aliveMs);
 }

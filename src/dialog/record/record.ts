@@ -157,6 +157,8 @@ export interface Leg extends RecordPart {
   readonly aliveMs: number;
   /** Whether a BYE of the endpoint may have reached no pod since `aliveMs`. */
   readonly isUnconfirmed: boolean;
+  /** While the leg is unconfirmed: until when a pod would have seen its BYE. The endpoint may have vanished before that. */
+  readonly attendedMs: number;
   /** What `peer` was at the start of the call, if it has changed since. */
   readonly firstPeer: PeerAddress | undefined;
   /** What `remoteTarget` of a target's endpoint was before a request came with another source or Contact; '' until then. */

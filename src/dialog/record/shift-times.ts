@@ -12,6 +12,7 @@ export function shiftTimes(record: EditableRecord, ms: number): void {
   for (const leg of former ? [...record.legs, former.leg] : record.legs) {
     const { rehomeResult, session } = leg;
     leg.aliveMs = shifted(leg.aliveMs);
+    leg.attendedMs = shifted(leg.attendedMs);
     leg.lastInvite &&= { cseq: leg.lastInvite.cseq, atMs: shifted(leg.lastInvite.atMs) };
     leg.rehomeResult = { ...rehomeResult, sinceMs: shifted(rehomeResult.sinceMs) };
     leg.session = session && { ...session, refreshedAtMs: shifted(session.refreshedAtMs) };

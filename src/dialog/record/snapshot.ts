@@ -196,6 +196,7 @@ const legFields: Fields<Stored<Leg>> = {
   firstContact: [53, text],
   aliveMs: [56, uint],
   isUnconfirmed: [57, flag],
+  attendedMs: [161, uint],
   isOfferDue: [110, flag],
   versionDuringHold: [111, text],
   firstOnly: [

@@ -170,7 +170,9 @@ function settle(job: RehomeJob, progress: LegProgress, nowMs: number): RehomeEff
  */
 export function spare(job: RehomeJob, progress: LegProgress, context: JobContext): RehomeEffect[] {
   const leg = job.record.legs[progress.leg];
-  const mayLackAck = leg.aliveMs - (leg.lastInvite?.atMs ?? 0) < ACK_REPAIRED_AFTER * job.policy.t1Ms;
+  const mayLackAck =
+    Math.max(leg.aliveMs, leg.attendedMs) - (leg.lastInvite?.atMs ?? 0) <
+    ACK_REPAIRED_AFTER * job.policy.t1Ms;
   const acks = mayLackAck ? repeatLastAcks(job, progress.leg, context) : [];
   // A BYE that the agent has sent meanwhile is retransmitted to this pod.
   leg.isUnconfirmed = false;

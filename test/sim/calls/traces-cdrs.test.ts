@@ -146,11 +146,13 @@ describe('the CDR of a call whose caller hangs up at 10 s', () => {
     expect(endGuessed).toBe(false);
   });
 
-  test.each([
-    ['its node is lost', (run: CallWorld) => run.world.node('A').crash(true)],
-    ['its pod stalls', (run: CallWorld) => run.proxy('A').loop.stop(4_000)],
-  ])('is a guess, with its last sign of life, if %s just before', async (_how, disturb) => {
-    const { aliveMs, endGuessed } = await cdrAfter(disturb);
+  test('is a guess without any safe time if its BYE is lost with a node, since the caller may have vanished before', async () => {
+    const { aliveMs, answerMs, endGuessed } = await cdrAfter((run) => run.world.node('A').crash(true));
+    expect([endGuessed, aliveMs]).toEqual([true, answerMs]);
+  });
+
+  test('is a guess, with its last sign of life, if its pod stalls just before', async () => {
+    const { aliveMs, endGuessed } = await cdrAfter((run) => run.proxy('A').loop.stop(4_000));
     expect(endGuessed).toBe(true);
     expect(aliveMs).toBeGreaterThan(9_000);
     expect(aliveMs).toBeLessThanOrEqual(10_000);
@@ -216,12 +218,12 @@ test.each(['A', 'B'])(
   },
 );
 
-test('after a restart, a long call without any message is known to have been up until shortly before the crash', async () => {
+test('after a restart, a call whose BYE was lost is known to have been up until its last check', async () => {
   const run = new CallWorld(1, 1);
   const file = useCallFile(run.world.node('A'), run.world.network);
   await run.run(4_000);
   const call = run.call('A');
-  await run.run(96_000);
+  await run.run(400_000);
   run.world.node('A').crash();
   call.caller.hangUp();
   await run.run(40_000);
@@ -229,6 +231,6 @@ test('after a restart, a long call without any message is known to have been up 
   useCallFile(run.world.node('A'), run.world.network, file.pieces);
   await run.settle(() => run.people.areDone);
   expect(run.cdrs).toMatchObject([{ cause: 'left', endGuessed: true }]);
-  expect(Date.parse(run.cdrs[0].lastAlive)).toBeGreaterThan(89_000);
-  expect(Date.parse(run.cdrs[0].lastAlive)).toBeLessThanOrEqual(100_000);
+  expect(Date.parse(run.cdrs[0].lastAlive)).toBeGreaterThan(300_000);
+  expect(Date.parse(run.cdrs[0].lastAlive)).toBeLessThanOrEqual(330_000);
 });

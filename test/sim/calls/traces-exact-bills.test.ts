@@ -23,17 +23,15 @@ describe('a call that reaches its maxDuration', () => {
     return run.cdrs;
   }
 
-  test.each([
-    ['both endpoints accept', {}],
-    ['only the caller accepts', { [PBX]: 'ignore' }],
-    ['only the callee accepts', { [PHONES]: 481 }],
-  ])('has one exact CDR if %s the BYE', async (_who, byes) => {
-    const cdrs = await cdrsWith(byes);
+  test('has one exact CDR if both endpoints accept the BYE', async () => {
+    const cdrs = await cdrsWith({});
     expect(cdrs).toMatchObject([{ cause: 'max_duration', endGuessed: false, revision: 3 }]);
     expect(Math.floor(billedMs(cdrs[0]) / 1_000)).toBe(20);
   });
 
   test.each([
+    [undefined, 'ignore'],
+    [481, undefined],
     [481, 481],
     ['ignore', 481],
     ['ignore', 'ignore'],

@@ -118,3 +118,44 @@ test('calls.keepAlive takes the place of the default checks', async () => {
   await run.run(20 * MINUTE_MS);
   for (const each of methods()) expect(each.length).toBeLessThanOrEqual(1);
 });
+
+describe('after a failover', () => {
+  test.each([
+    [{ keepAlive: { every: '10s', misses: 2 } }, true],
+    [{}, false],
+  ])(
+    'the call of an only PBX that has fallen silent ends only by calls.keepAlive (%j)',
+    async (calls, ends) => {
+      const { call, run } = await start({ pods: 3, settings: { calls } });
+      run.sip.connect(PBX, { receive: () => undefined });
+      run.world.node('A').crash();
+      await run.run(2 * MINUTE_MS);
+      expect([call.caller.isOver, run.cdrs.length]).toEqual([ends, Number(ends)]);
+    },
+  );
+
+  test.each([0, 6])(
+    'a caller that has vanished after %i minutes is billed until its last proof',
+    async (minutes) => {
+      const { call, run } = await start({ pods: 3 });
+      await run.run(minutes * MINUTE_MS);
+      call.caller.isOver = true;
+      await run.run(2 * MINUTE_MS);
+      run.world.node('A').crash();
+      await run.run(10_000);
+      expect(run.cdrs.map(billedMinutes)).toEqual([minutes === 0 ? 0 : 5]);
+    },
+  );
+});
+
+test.each<[string, object, (call) => void]>([
+  ['the callee hangs up', {}, (call) => call.callee.hangUp()],
+  ['the call reaches its maxDuration', { calls: { maxDuration: '125s' } }, () => undefined],
+])('the time since a caller has vanished is not safe to bill when %s', async (_how, settings, end) => {
+  const { call, run } = await start({ settings });
+  call.caller.isOver = true;
+  await run.run(2 * MINUTE_MS);
+  end(call);
+  await run.run(10_000);
+  expect(run.cdrs.map((cdr) => [cdr.endGuessed, billedMinutes(cdr)])).toEqual([[true, 0]]);
+});

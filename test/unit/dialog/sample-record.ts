@@ -58,6 +58,7 @@ const caller: Leg = {
   firstOnly: undefined,
   aliases: '',
   aliveMs: 0,
+  attendedMs: 0,
   isUnconfirmed: false,
   lastInvite: undefined,
   server: undefined,

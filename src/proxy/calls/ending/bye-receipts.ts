@@ -1,3 +1,4 @@
+import type { LegIndex } from '../../../dialog/record/record.ts';
 import type { Runtime } from '../../base/runtime.ts';
 import { SilenceTimer } from '../../base/silence-timer.ts';
 
@@ -6,33 +7,24 @@ const LIMIT_MS = 3_000;
 
 /** Collects the responses to the pod's own BYEs in one call. An endpoint that accepts its BYE was still in the call. */
 export class ByeReceipts {
-  #open: number;
-  #isAccepted = false;
+  readonly accepted: LegIndex[] = [];
+  readonly #open: Set<LegIndex>;
   #settled: (() => void) | undefined;
 
-  constructor(byes: number) {
-    this.#open = byes;
-  }
-
-  get isAccepted(): boolean {
-    return this.#isAccepted;
+  constructor(awaited: readonly LegIndex[]) {
+    this.#open = new Set(awaited);
   }
 
   /** The first attempt of a BYE is over, with this final response or without any. */
-  note(status: number | undefined): void {
-    this.#open--;
-    if (status !== undefined && status < 300) this.#isAccepted = true;
-    if (this.#isKnown) this.#settled?.();
+  note(leg: LegIndex, status: number | undefined): void {
+    if (status !== undefined && status < 300) this.accepted.push(leg);
+    if (this.#open.delete(leg) && this.#open.size === 0) this.#settled?.();
   }
 
-  /** Calls `settled`, perhaps several times, when one BYE is accepted, all have failed, or the time is over. */
+  /** Calls `settled`, perhaps several times, when the awaited BYEs have a result, or the time is over. */
   wait(runtime: Runtime, settled: () => void): void {
     this.#settled = settled;
-    if (this.#isKnown) settled();
+    if (this.#open.size === 0) settled();
     else new SilenceTimer(runtime, LIMIT_MS, settled);
-  }
-
-  get #isKnown(): boolean {
-    return this.#isAccepted || this.#open === 0;
   }
 }

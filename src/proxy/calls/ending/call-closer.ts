@@ -3,7 +3,7 @@
 
 import { maxDurationOf } from '../../../dialog/record/billing.ts';
 import { noteHangUp } from '../../../dialog/messages/hang-up.ts';
-import { lastAliveOf } from '../../../dialog/record/last-alive.ts';
+import { lastAliveOf, noteInCall, noteUnattended } from '../../../dialog/record/last-alive.ts';
 import {
   otherLeg,
   type DialogRecord,
@@ -57,8 +57,8 @@ const FOUND_ENDED: readonly EndCause[] = [
   'site_lost',
 ];
 
-/** The causes with which the pod ends a call that may have been over for long. Only an endpoint that accepts the BYE rules that out. */
-const MAYBE_STALE: readonly EndCause[] = ['max_duration', 'hangup'];
+/** The causes with which the pod ends a call that may have been over for long. That is ruled out only if both endpoints accept the BYE. */
+const MAYBE_STALE: readonly EndCause[] = ['max_duration', 'hangup', 'no_media'];
 
 /** Why an answered call ended, in CDR and metrics. */
 export type EndCause = (typeof END_CAUSES)[number];
@@ -182,9 +182,10 @@ export class CallCloser {
    * attempt is over.
    */
   hangUp(call: Call, { cause, legs = BOTH_LEGS, reason }: Ending, answered?: (leg: LegIndex) => void): void {
-    const receipts = MAYBE_STALE.includes(cause) ? new ByeReceipts(legs.length) : undefined;
+    const unproven = unprovenLegs(call.record, cause, legs);
+    const receipts = unproven.length > 0 ? new ByeReceipts(unproven) : undefined;
     const tried = (leg: LegIndex, status?: number): void => {
-      receipts?.note(status);
+      receipts?.note(leg, status);
       answered?.(leg);
     };
     call.outbox.add(() => {
@@ -260,23 +261,36 @@ export class CallCloser {
     this.#ends.end(record.shard, record);
     if (cause === 'bye') transfers.add(call);
     if (cause === 'left') lateByes.missed(record.id);
-    const end = this.#endOf(call, knownCause(record, cause), reason);
-    if (end.cause === 'left' && call.unknownSince) record.hangUp = { ...call.unknownSince, reason };
-    this.#runtime.metrics.countCallEnded(end.cause);
+    const { signs, unknownSince } = call;
+    // An endpoint that denies the call without a BYE of its own may have left long ago.
+    if (unknownSince && unknownSince.by !== record.hangUp?.by && signs?.haveByesCrossed !== true)
+      noteUnattended(record.legs[unknownSince.by], 0);
+    const known = knownCause(record, cause);
+    const endOf = this.#endOf.bind(
+      this,
+      call,
+      { cause: known, reason },
+      record.hangUp?.atMs ?? this.#runtime.wallMs(),
+    );
+    const isFound = !record.hangUp && FOUND_ENDED.includes(known);
+    const end = endOf(isFound || receipts !== undefined);
+    if (known === 'left' && unknownSince) record.hangUp = { ...unknownSince, reason };
+    this.#runtime.metrics.countCallEnded(known);
     this.#countIfLost(call, cause);
     for (const listener of this.#closeListeners) listener(record);
-    if (receipts) this.#billLater(record, end, receipts);
+    if (receipts)
+      this.#billLater(record, receipts, end, () => endOf(isFound || receipts.accepted.length < 2));
     else this.#bill(record, end);
   }
 
-  /** Bills a call that the pod has hung up. Unless an endpoint accepts its BYE, the call only counts as found ended. */
-  #billLater(record: EditableRecord, end: CallEnd, receipts: ByeReceipts): void {
+  /** Bills a call that the pod has hung up, once it knows which endpoints were still there. Until then, `unproven` is its end. */
+  #billLater(record: EditableRecord, receipts: ByeReceipts, unproven: CallEnd, endOf: () => CallEnd): void {
     const atMs = this.#runtime.wallMs();
-    const found = { ...end, atMs, isGuess: true, aliveMs: lastAliveOf(record, end.aliveMs ?? atMs, true) };
     const bill = (): void => {
-      this.#bill(record, receipts.isAccepted ? { ...end, atMs } : found);
+      for (const leg of receipts.accepted) noteInCall(record.legs[leg], atMs);
+      this.#bill(record, { ...endOf(), atMs });
     };
-    receipts.wait(this.#runtime, this.#parts.cdrs.postpone(record, found, bill));
+    receipts.wait(this.#runtime, this.#parts.cdrs.postpone(record, { ...unproven, atMs }, bill));
   }
 
   #bill(record: EditableRecord, end: CallEnd): void {
@@ -292,10 +306,10 @@ export class CallCloser {
     else if (rehomed && cause === 'unreachable') callsLost.inc({ reason: 'rehome' });
   }
 
-  #endOf(call: Call, cause: EndCause, reason: string): CallEnd & { cause: EndCause } {
+  /** `isFound`: no endpoint has shown that the call has lasted until `endMs`. */
+  #endOf(call: Call, { cause, reason }: Ending, endMs: number, isFound: boolean): CallEnd {
     const { record } = call;
-    const endMs = record.hangUp?.atMs ?? this.#runtime.wallMs();
-    const heardMs = lastAliveOf(record, endMs, !record.hangUp && FOUND_ENDED.includes(cause));
+    const heardMs = lastAliveOf(record, endMs, isFound);
     const signs = signsAtEnd(call);
     const isSecond = !call.isWanted && mayBeSecondAnswer(call, endMs, this.#parts.gaps);
     const lacksAck = signs.lacksAck === true && endMs - record.answeredMs > CERTAIN_MS;
@@ -305,12 +319,13 @@ export class CallCloser {
       isSecond ? endMs - UNWANTED_MS : Infinity,
       lacksAck ? acknowledgedUntilMs(record, endMs) : Infinity,
     );
-    const isGuess = isSecond || lacksAck || endMs - aliveMs > CERTAIN_MS || this.#isGuess(call, cause);
+    const isGuess =
+      isFound || isSecond || lacksAck || endMs - aliveMs > CERTAIN_MS || this.#isGuess(call, cause, endMs);
     return { cause, status: 200, reason, isGuess, aliveMs, signs };
   }
 
   /** Whether the call may have ended earlier, unseen by this pod. */
-  #isGuess({ record, takenFrom, unknownSince }: Call, cause: EndCause): boolean {
+  #isGuess({ record, takenFrom, unknownSince }: Call, cause: EndCause, endMs: number): boolean {
     const { answeredMs, hangUp } = record;
     const { config, siteReach } = this.#parts;
     // If the other endpoint had left before this BYE, its own may have reached a pod beyond a network partition.
@@ -318,11 +333,22 @@ export class CallCloser {
       return (
         unknownSince !== undefined && unknownSince.by !== hangUp?.by && siteReach.awaitedFor(answeredMs) > 0
       );
-    if (FOUND_ENDED.includes(cause)) return true;
+
     const longestMs = maxDurationOf(record, config.calls.maxDurationMs);
-    const wasUnattended = longestMs > 0 && this.#runtime.wallMs() - answeredMs - longestMs > OVERDUE_MS;
+    const wasUnattended = longestMs > 0 && endMs - answeredMs - longestMs > OVERDUE_MS;
     return takenFrom !== undefined && (wasUnattended || siteReach.awaitedFor(answeredMs) > 0);
   }
+}
+
+/**
+ * The legs whose response to the pod's BYE would make more of a call safe to bill. In a call that was found ended, that can
+ * only be the leg with the older proof.
+ */
+function unprovenLegs(record: DialogRecord, cause: EndCause, legs: readonly LegIndex[]): readonly LegIndex[] {
+  if (MAYBE_STALE.includes(cause)) return legs;
+  if (record.hangUp || !FOUND_ENDED.includes(cause)) return [];
+  const provenMs = (leg: LegIndex): number => Math.max(record.answeredMs, record.legs[leg].aliveMs);
+  return legs.filter((leg) => provenMs(leg) + CERTAIN_MS < provenMs(otherLeg(leg)));
 }
 
 /**

@@ -2,7 +2,6 @@
 // fails. An answered call gets another server if a `Rescuer` takes it, and is otherwise ended with BYEs.
 
 import { hasReferrerLeft } from '../../../dialog/record/either-leg.ts';
-import { noteUnattended } from '../../../dialog/record/last-alive.ts';
 import { otherLeg, type Leg, type LegIndex } from '../../../dialog/record/record.ts';
 import { formatReason, type Reason } from '../../../sip/index.ts';
 import { EDIT } from '../../base/edit-key.ts';
@@ -131,9 +130,10 @@ export class LostCalls {
     const legs = cause === 'silent' ? BOTH_LEGS : [otherLeg(leg)];
     const ending: Ending = { cause: 'server_lost', legs, reason: reasonOf(cause, detail) };
     if (!closer.mayHangUp(call, ending)) return 'later';
-    // The call was up for as long as its server answered probes, or until the server restarted.
+    // The server was in the call for as long as it answered probes, or until it restarted.
     const upMs = cause === 'silent' ? server.answeredMs : (this.#intactMs.get(server) ?? 0);
-    for (const each of call[EDIT].legs) noteUnattended(each, upMs);
+    const lost = call[EDIT].legs[leg];
+    if (!lost.isUnconfirmed) lost.aliveMs = Math.max(lost.aliveMs, upMs);
     closer.hangUp(call, ending);
     return 'sent';
   }

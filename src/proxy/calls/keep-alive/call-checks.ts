@@ -1,10 +1,7 @@
-import { hasStableContact } from '../../../dialog/addresses/hop.ts';
-import { noteUnattended } from '../../../dialog/record/last-alive.ts';
 import { abilitiesOf } from '../../../dialog/record/leg-abilities.ts';
-import { otherLeg, type LegIndex } from '../../../dialog/record/record.ts';
+import type { LegIndex } from '../../../dialog/record/record.ts';
 import type { ProxyConfig } from '../../../schema/config/proxy-config.ts';
 import { BOTH_LEGS, type Call } from '../call.ts';
-import type { CallWriter } from '../call-writer.ts';
 import type { Liveness } from '../liveness/liveness.ts';
 import { rehomedOf } from '../rehoming/rehomed-call.ts';
 
@@ -18,7 +15,6 @@ const SPREAD_MS = 20_000;
 export interface CallChecksParts {
   readonly config: ProxyConfig;
   readonly liveness: Liveness;
-  readonly writer: CallWriter;
 }
 
 /**
@@ -47,7 +43,7 @@ export class CallChecks {
       liveness.ask(call, leg, mayStray ? 'strayBye' : 'longCall', {
         isWanted: () => call.isFreeFor('check', nowMs - dueMs),
         done: (answer) => {
-          if (answer === 'gone') this.#missedBye(call, leg, mayStray);
+          if (answer === 'gone' && mayStray) rehomedOf(call)?.missedBye(leg);
         },
       });
     }
@@ -71,17 +67,5 @@ export class CallChecks {
   #straysSinceMs(call: Call, leg: LegIndex): number {
     if (this.#parts.config.rehoming.checkCalls === false) return Infinity;
     return rehomedOf(call)?.straysSinceMs(leg) ?? Infinity;
-  }
-
-  /**
-   * Notes that a leg's BYE has reached no pod. The call counts as up until this leg's last good check, unless the BYE
-   * of the other endpoint may have gone to a former pod, too.
-   */
-  #missedBye(call: Call, leg: LegIndex, mayStray: boolean): void {
-    if (mayStray) rehomedOf(call)?.missedBye(leg);
-    this.#parts.writer.edit(call, ({ legs }) => {
-      const other = legs[otherLeg(leg)];
-      if (!mayStray || hasStableContact(other)) noteUnattended(other, legs[leg].aliveMs);
-    });
   }
 }

@@ -43,6 +43,9 @@ export interface LastCheck {
   readonly answer?: Answer;
 }
 
+/** The proofs of a leg are replicated once in this time, in ms. */
+const PROOF_COPY_MS = 60_000;
+
 const NONE: LastCheck = { atMs: -Infinity };
 const OPEN: LastCheck = { atMs: Infinity };
 
@@ -108,6 +111,14 @@ export class Liveness {
    */
   deniesAll(leg: Leg): boolean {
     return this.#findings.get(leg)?.accepted === 'none';
+  }
+
+  /** The endpoint of a leg was in its call at this time. The standbys learn that, since the next owner bills no unproven time. */
+  noteProof(call: Call, index: LegIndex, atMs: number): void {
+    const leg = call[EDIT].legs[index];
+    const isNews = leg.isUnconfirmed || Math.floor(atMs / PROOF_COPY_MS) > leg.aliveMs / PROOF_COPY_MS;
+    noteInCall(leg, Math.max(atMs, leg.aliveMs));
+    if (isNews) this.#parts.writer.save(call);
   }
 
   lastCheck(leg: Leg, purpose: Purpose): LastCheck {
@@ -248,10 +259,7 @@ export class Liveness {
       this.#denied(check, method);
     } else if (isTelling && (isAccepted(method, status) || provesAlive(status))) {
       if (isAccepted(method, status)) this.#findingsOf(leg).accepted = method;
-      const { isUnconfirmed } = leg;
-      noteInCall(call[EDIT].legs[index], this.#parts.runtime.wallMs());
-      // The next owner would otherwise bill the call only until the failure that has left this leg unconfirmed.
-      if (isUnconfirmed) this.#parts.writer.save(call);
+      this.noteProof(call, index, this.#parts.runtime.wallMs());
       check.done?.('known');
     } else {
       check.done?.(status === 408 ? 'silent' : 'cannotTell');
