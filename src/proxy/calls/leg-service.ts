@@ -65,6 +65,8 @@ export interface Ping {
   readonly localTag?: string;
   /** Another pod, from whose socket or connection the request is to leave. */
   readonly through?: string | undefined;
+  /** The request goes even to an endpoint that takes no checks. */
+  readonly isLastResort?: boolean;
 }
 
 /**
@@ -454,7 +456,7 @@ export class LegService {
   /** Sends a request without a body to a leg's endpoint. `done` gets the status of the response, 408 without one. */
   ping(dialog: Dialog, leg: LegIndex, ping: Ping, done: (status: number) => void): void {
     const record = editableOf(dialog);
-    if (!abilitiesOf(record.legs[leg]).takesChecks) {
+    if (!abilitiesOf(record.legs[leg]).takesChecks && ping.isLastResort !== true) {
       done(NO_PROOF);
       return;
     }

@@ -30,14 +30,19 @@ export class AudioChecks {
     this.#wheel = wheel;
   }
 
-  listen(record: DialogRecord, relay: RelayAddress, use: (receptions: Receptions) => void): void {
+  listen(
+    record: DialogRecord,
+    relay: RelayAddress,
+    use: (receptions: Receptions) => void,
+    forMs = LISTEN_MS,
+  ): void {
     const compare = (before: MediaQuality): void => {
       this.#measure(record, relay, (after) => {
         use(after && [receptionOf(before, after, 'caller'), receptionOf(before, after, 'callee')]);
       });
     };
     this.#measure(record, relay, (before) => {
-      if (before) this.#wheel.set(LISTEN_MS, compare, before);
+      if (before) this.#wheel.set(forMs, compare, before);
       else use(undefined);
     });
   }

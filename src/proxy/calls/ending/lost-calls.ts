@@ -19,14 +19,15 @@ import type { ServerCalls } from '../server-calls.ts';
 export interface Loss {
   readonly leg: LegIndex;
   readonly server: Server;
-  /** `silent`: the server is lost. `restarted`: it answers, but no longer knows this call. */
-  readonly cause: 'silent' | 'restarted';
+  /** `silent`: the server is lost. `restarted`: it answers, but no longer knows this call. `mute`: its RTP has stopped. */
+  readonly cause: 'silent' | 'restarted' | 'mute';
 }
 
 /** Values of Reason (RFC 3326). */
 const REASONS: Readonly<Record<Loss['cause'], Reason>> = {
   silent: { protocol: 'SIP', cause: 503, text: 'Server lost' },
   restarted: { protocol: 'SIP', cause: 481, text: 'Server lost the call' },
+  mute: { protocol: 'SIP', cause: 503, text: 'Server sends no media' },
 };
 
 /** Something that can give a call another server. */
@@ -49,8 +50,8 @@ export interface LostCallParts {
 /** Applies the setting `whenServerLost` to the calls of a lost server. */
 export class LostCalls {
   readonly #parts: LostCallParts;
-  /** The legs whose servers have answered 481. */
-  readonly #forgotten = new WeakSet<Leg>();
+  /** The legs whose servers have lost this one call. */
+  readonly #forgotten = new WeakMap<Leg, Loss['cause']>();
   /** When each server last knew its oldest call, by the wall clock. */
   readonly #intactMs = new WeakMap<Server, number>();
   readonly #rescuers: Rescuer[] = [];
@@ -102,13 +103,13 @@ export class LostCalls {
   }
 
   /**
-   * The endpoint of a leg has answered 481, and no BYE explains that. Returns true if its server is watched
-   * (`whenServerLost`), so that the call is handled here. Otherwise, the code that has asked must end the call.
+   * The endpoint of a leg has answered 481 without a BYE, or is `mute`. Returns true if its server is watched
+   * (`whenServerLost`), so that the call is handled here. Otherwise, that is left to the code that has found it out.
    */
-  forgotten(call: Call, leg: LegIndex): boolean {
+  forgotten(call: Call, leg: LegIndex, cause: Loss['cause'] = 'restarted'): boolean {
     const server = call.servers[leg];
     if (server?.isWatched !== true) return false;
-    this.#forgotten.add(call.record.legs[leg]);
+    this.#forgotten.set(call.record.legs[leg], cause);
     this.add(call);
     return true;
   }
@@ -127,7 +128,7 @@ export class LostCalls {
   /** Ends an answered call with a BYE that says why. The server gets one, too, in case it is only partitioned. */
   hangUp(call: Call, { cause, leg, server }: Loss, detail = ''): Turn {
     const { closer } = this.#parts;
-    const legs = cause === 'silent' ? BOTH_LEGS : [otherLeg(leg)];
+    const legs = cause === 'restarted' ? [otherLeg(leg)] : BOTH_LEGS;
     const ending: Ending = { cause: 'server_lost', legs, reason: reasonOf(cause, detail) };
     if (!closer.mayHangUp(call, ending)) return 'later';
     // The server was in the call for as long as it answered probes, or until it restarted.
@@ -176,7 +177,8 @@ export class LostCalls {
     for (const leg of BOTH_LEGS.toReversed()) {
       const server = call.servers[leg];
       if (server?.isWatched !== true || hasReferrerLeft(call.record, leg)) continue;
-      if (this.#forgotten.has(call.record.legs[leg])) return { leg, server, cause: 'restarted' };
+      const cause = this.#forgotten.get(call.record.legs[leg]);
+      if (cause) return { leg, server, cause };
       if (server.isLost && isBoundTo(call, leg)) return { leg, server, cause: 'silent' };
     }
     return undefined;

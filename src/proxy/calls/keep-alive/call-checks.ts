@@ -4,6 +4,7 @@ import type { ProxyConfig } from '../../../schema/config/proxy-config.ts';
 import { BOTH_LEGS, type Call } from '../call.ts';
 import type { Liveness } from '../liveness/liveness.ts';
 import { rehomedOf } from '../rehoming/rehomed-call.ts';
+import type { SilentAgents } from './silent-agents.ts';
 
 /** The time between two checks of a re-homed leg, in ms. */
 const REHOMED_MS = 40_000;
@@ -15,6 +16,7 @@ const SPREAD_MS = 20_000;
 export interface CallChecksParts {
   readonly config: ProxyConfig;
   readonly liveness: Liveness;
+  readonly silentAgents: SilentAgents;
 }
 
 /**
@@ -35,10 +37,12 @@ export class CallChecks {
 
   /** Sends the checks of a call that are due. */
   perform(call: Call, nowMs: number): void {
-    const { liveness } = this.#parts;
+    const { liveness, silentAgents } = this.#parts;
     for (const leg of BOTH_LEGS) {
       const dueMs = this.#legDueMs(call, leg);
-      if (dueMs > nowMs || !liveness.mayAsk(call, leg)) continue;
+      if (dueMs > nowMs) continue;
+      if (!abilitiesOf(call.record.legs[leg]).takesChecks) silentAgents.check(call, leg);
+      if (!liveness.mayAsk(call, leg)) continue;
       const mayStray = this.#straysSinceMs(call, leg) < Infinity;
       liveness.ask(call, leg, mayStray ? 'strayBye' : 'longCall', {
         isWanted: () => call.isFreeFor('check', nowMs - dueMs),
@@ -50,17 +54,18 @@ export class CallChecks {
   }
 
   #legDueMs(call: Call, index: LegIndex): number {
-    const { config, liveness } = this.#parts;
+    const { config, liveness, silentAgents } = this.#parts;
     const { answeredMs, id, legs } = call.record;
     const leg = legs[index];
-    if (!abilitiesOf(leg).takesChecks) return Infinity;
+    const { takesChecks } = abilitiesOf(leg);
     const spreadMs = parseInt(id.slice(-6), 16) % SPREAD_MS;
-    const straysSinceMs = this.#straysSinceMs(call, index);
+    const straysSinceMs = takesChecks ? this.#straysSinceMs(call, index) : Infinity;
     // Other proofs do not put this check off, since the endpoint may accept an OPTIONS in any dialog.
     if (straysSinceMs < Infinity)
       return Math.max(straysSinceMs, liveness.lastCheck(leg, 'strayBye').atMs) + REHOMED_MS + spreadMs;
-    if (config.calls.checkLongCalls === false || config.calls.keepAlive) return Infinity;
-    const sinceMs = Math.max(answeredMs, leg.aliveMs, liveness.lastCheck(leg, 'longCall').atMs);
+    if (config.calls.checkLongCalls === false || (config.calls.keepAlive && takesChecks)) return Infinity;
+    const checkedMs = takesChecks ? liveness.lastCheck(leg, 'longCall').atMs : silentAgents.listenedMs(leg);
+    const sinceMs = Math.max(answeredMs, leg.aliveMs, checkedMs);
     return Math.max(sinceMs + LONG_MS, call.addedMs) + spreadMs;
   }
 

@@ -1,87 +1,135 @@
+import { abilitiesOf } from '../../../dialog/record/leg-abilities.ts';
+import type { Leg, LegIndex } from '../../../dialog/record/record.ts';
 import { mayBeSilent } from '../../../dialog/sdp/may-be-silent.ts';
 import type { ProxyConfig } from '../../../schema/config/proxy-config.ts';
-import type { Call } from '../call.ts';
+import type { Runtime } from '../../base/runtime.ts';
+import type { MediaSessions } from '../../media/media-sessions.ts';
 import { QuestionQueue } from '../../media/question-queue.ts';
-import type { SessionCommands } from '../../media/session-commands.ts';
+import { BOTH_LEGS, type Call } from '../call.ts';
+import type { Liveness } from '../liveness/liveness.ts';
+import type { SilentAgents } from './silent-agents.ts';
 
 /** How many times the relay is asked within `calls.mediaTimeout`. */
 const QUESTIONS = 4;
+
+/** What the relay has said about one endpoint. */
+interface Side {
+  readonly leg: Leg;
+  /** Its packets so far; undefined if the relay has not reported them. */
+  packets: number | undefined;
+  /** How long it has been silent. Only the time between two equal counts is added, so a relay's failure ends no call. */
+  silentMs: number;
+  /** When it is last known to have sent, by the wall clock. */
+  heardMs: number;
+}
 
 /** What the relay has said about a call. */
 interface Watch {
   /** When the relay last answered; Infinity while a question is open. */
   askedMs: number;
-  /** The sum of the packets from both endpoints; undefined if the relay has not reported it. */
-  packets: number | undefined;
-  /**
-   * How long the call has been silent. Only the time between two equal counts is added, so a relay's failure ends no
-   * call.
-   */
-  silentMs: number;
+  readonly sides: readonly [Side, Side];
+}
+
+export interface MediaWatchParts {
+  readonly config: ProxyConfig;
+  readonly liveness: Liveness;
+  readonly media: MediaSessions;
+  readonly runtime: Runtime;
+  readonly silentAgents: SilentAgents;
 }
 
 /**
- * Finds the calls whose relay gets no RTP from either endpoint (`calls.mediaTimeout`). The time restarts after a
- * takeover.
+ * Finds the calls whose relay gets no RTP from either endpoint, or none from an agent (`calls.mediaTimeout`). The time
+ * restarts after a takeover, and when a leg gets another endpoint.
  */
 export class MediaWatch {
-  readonly #config: Pick<ProxyConfig, 'calls'>;
-  readonly #commands: Pick<SessionCommands, 'measure'>;
-  readonly #nowMs: () => number;
+  readonly #parts: MediaWatchParts;
   readonly #watches = new WeakMap<Call, Watch>();
   readonly #questions = new QuestionQueue();
 
-  constructor(
-    config: Pick<ProxyConfig, 'calls'>,
-    commands: Pick<SessionCommands, 'measure'>,
-    nowMs: () => number,
-  ) {
-    this.#config = config;
-    this.#commands = commands;
-    this.#nowMs = nowMs;
+  constructor(parts: MediaWatchParts) {
+    this.#parts = parts;
   }
 
   /** When `isSilent` has to be called next for a call with a relay. */
   dueMs(call: Call): number {
-    const { mediaTimeoutMs } = this.#config.calls;
+    const { mediaTimeoutMs } = this.#parts.config.calls;
     if (mediaTimeoutMs === undefined) return Infinity;
     const watch = this.#watches.get(call);
     if (!isWatched(call)) return watch ? 0 : Infinity;
-    return watch && watch.silentMs < mediaTimeoutMs ? watch.askedMs + mediaTimeoutMs / QUESTIONS : 0;
+    return watch && !areBothSilent(watch, mediaTimeoutMs) ? watch.askedMs + mediaTimeoutMs / QUESTIONS : 0;
   }
 
   /** Whether a call has had no media for `calls.mediaTimeout`. Asks the relay if that is due. */
   isSilent(call: Call): boolean {
-    const { mediaTimeoutMs } = this.#config.calls;
+    const { config, runtime } = this.#parts;
+    const { mediaTimeoutMs } = config.calls;
     if (mediaTimeoutMs === undefined) return false;
     if (!isWatched(call)) {
       this.#watches.delete(call);
       return false;
     }
-    const watch = this.#watches.get(call) ?? { askedMs: -Infinity, packets: undefined, silentMs: 0 };
+    const known = this.#watches.get(call);
+    const watch = known && isCurrent(call, known) ? known : newWatch(call);
     this.#watches.set(call, watch);
-    if (this.#nowMs() >= watch.askedMs + mediaTimeoutMs / QUESTIONS) this.#ask(call, watch);
-    return watch.silentMs >= mediaTimeoutMs;
+    if (runtime.wallMs() >= watch.askedMs + mediaTimeoutMs / QUESTIONS)
+      this.#ask(call, watch, mediaTimeoutMs);
+    return areBothSilent(watch, mediaTimeoutMs);
   }
 
-  #ask(call: Call, watch: Watch): void {
+  #ask(call: Call, watch: Watch, limitMs: number): void {
+    const { media, runtime } = this.#parts;
     const lastMs = watch.askedMs;
     watch.askedMs = Infinity;
     this.#questions.add((done) => {
-      this.#commands.measure(call.record, (quality) => {
-        const packets = quality && quality.callerPackets + quality.calleePackets;
-        watch.askedMs = this.#nowMs();
-        // A count that has dropped to 0 is no sign of media, since a new session at the relay counts from 0.
-        if (packets !== undefined && packets === watch.packets) watch.silentMs += watch.askedMs - lastMs;
-        else if (packets) watch.silentMs = 0;
-        watch.packets = packets;
+      media.commands.measure(call.record, (quality) => {
+        const wereInTime = watch.sides.map(({ silentMs }) => silentMs < limitMs);
+        watch.askedMs = runtime.wallMs();
+        count(watch.sides[0], quality?.callerPackets, lastMs, watch.askedMs);
+        count(watch.sides[1], quality?.calleePackets, lastMs, watch.askedMs);
+        for (const leg of BOTH_LEGS)
+          if (wereInTime[leg] === true && watch.sides[leg].silentMs >= limitMs)
+            this.#timedOut(call, watch, leg, limitMs);
         call.noteChange();
         done();
       });
     });
   }
+
+  #timedOut(call: Call, watch: Watch, index: LegIndex, limitMs: number): void {
+    const { liveness, silentAgents } = this.#parts;
+    const { leg, packets = 0 } = watch.sides[index];
+    const isOver = areBothSilent(watch, limitMs);
+    if (!isWatched(call) || !isCurrent(call, watch) || (abilitiesOf(leg).takesChecks && !isOver)) return;
+    // If the call ends now, it is billed until its audio stopped.
+    for (const each of isOver ? BOTH_LEGS : [index])
+      liveness.noteProof(call, each, watch.sides[each].heardMs);
+    if (!isOver) silentAgents.timedOut(call, index, packets);
+  }
 }
 
 function isWatched({ phase, record }: Call): boolean {
   return phase.name === 'up' && !mayBeSilent(record);
+}
+
+function newWatch({ record: { legs } }: Call): Watch {
+  const sideOf = (leg: Leg): Side => ({ leg, packets: undefined, silentMs: 0, heardMs: 0 });
+  return { askedMs: -Infinity, sides: [sideOf(legs[0]), sideOf(legs[1])] };
+}
+
+function isCurrent({ record: { legs } }: Call, { sides }: Watch): boolean {
+  return sides[0].leg === legs[0] && sides[1].leg === legs[1];
+}
+
+function areBothSilent({ sides }: Watch, limitMs: number): boolean {
+  return sides[0].silentMs >= limitMs && sides[1].silentMs >= limitMs;
+}
+
+/** Takes the count of an endpoint's packets at `nowMs`. The count before is from `lastMs`. */
+function count(side: Side, packets: number | undefined, lastMs: number, nowMs: number): void {
+  if (packets !== undefined && packets === side.packets) side.silentMs += nowMs - lastMs;
+  // A count that has dropped to 0 is no sign of media, since a new session at the relay counts from 0.
+  else if (packets) side.silentMs = 0;
+  if ((packets ?? 0) > (side.packets ?? Infinity)) side.heardMs = lastMs;
+  side.packets = packets;
 }

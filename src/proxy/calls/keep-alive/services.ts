@@ -8,6 +8,7 @@ import { LostConnections } from './lost-connections.ts';
 import { MediaWatch } from './media-watch.ts';
 import { PhoneLegs } from './phone-legs.ts';
 import { CallChecks } from './call-checks.ts';
+import { SilentAgents } from './silent-agents.ts';
 import { followSurroundings } from './surroundings.ts';
 
 /** Refreshes sessions, and ends the calls that are over. */
@@ -19,9 +20,10 @@ type Given = Core & RehomingServices;
 
 export function buildKeepAlive(given: Given): KeepAliveServices {
   const phoneLegs = new PhoneLegs(given);
-  const mediaWatch = new MediaWatch(given.config, given.media.commands, given.runtime.wallMs);
+  const silentAgents = new SilentAgents(given);
+  const mediaWatch = new MediaWatch({ ...given, silentAgents });
   const lostConnections = new LostConnections(given);
-  const callChecks = new CallChecks(given);
+  const callChecks = new CallChecks({ ...given, silentAgents });
   const deadlines = new CallTimers(given.runtime, {
     ...given,
     lostConnections,

@@ -100,10 +100,10 @@ export class Liveness {
   /**
    * Whether a leg may be checked now. A leg that is being re-homed may not, since it gets a re-INVITE or UPDATE anyway.
    */
-  mayAsk(call: Call, leg: LegIndex): boolean {
+  mayAsk(call: Call, leg: LegIndex, isLastResort = false): boolean {
     const { record, slot } = call;
     if (!call.may('act') || record.subscription || slot.offers?.isDue(leg)) return false;
-    return abilitiesOf(record.legs[leg]).takesChecks && !hasReferrerLeft(record, leg);
+    return (isLastResort || abilitiesOf(record.legs[leg]).takesChecks) && !hasReferrerLeft(record, leg);
   }
 
   /**
@@ -116,8 +116,9 @@ export class Liveness {
   /** The endpoint of a leg was in its call at this time. The standbys learn that, since the next owner bills no unproven time. */
   noteProof(call: Call, index: LegIndex, atMs: number): void {
     const leg = call[EDIT].legs[index];
+    if (atMs < leg.aliveMs || atMs === 0) return;
     const isNews = leg.isUnconfirmed || Math.floor(atMs / PROOF_COPY_MS) > leg.aliveMs / PROOF_COPY_MS;
-    noteInCall(leg, Math.max(atMs, leg.aliveMs));
+    noteInCall(leg, atMs);
     if (isNews) this.#parts.writer.save(call);
   }
 
@@ -202,13 +203,14 @@ export class Liveness {
   }
 
   #pace(check: Check, priority: PacedTask['priority'], send: () => Turn): void {
-    const run = (): Turn => (isCurrent(check) && this.mayAsk(check.call, check.index) ? send() : skip(check));
+    const run = (): Turn =>
+      isCurrent(check) && this.mayAsk(check.call, check.index, check.isLastResort) ? send() : skip(check);
     this.#parts.pacer.add({ priority, peers: [check.leg.peer], run });
   }
 
   #send(check: Check): Turn {
     const { legService, writer } = this.#parts;
-    const { call, index, leg } = check;
+    const { call, index, isLastResort = false, leg } = check;
     if (check.isWanted?.() === false) return skip(check);
     if (leg.aliveMs > check.askedMs) return skip(check, 'known');
     if (this.#mayDisturb(check)) return skip(check, 'cannotTell');
@@ -217,7 +219,7 @@ export class Liveness {
     if (method === 'testing') return 'sent';
     if (method === undefined || this.deniesAll(leg)) return skip(check, 'cannotTell');
     if (!writer.prepareCSeq(call, index)) return 'later';
-    legService.ping(call, index, { method }, this.#responded.bind(this, check, method));
+    legService.ping(call, index, { method, isLastResort }, this.#responded.bind(this, check, method));
     return 'sent';
   }
 
@@ -235,8 +237,8 @@ export class Liveness {
    * and that the question will be asked again afterwards.
    */
   #choose(check: Check): PingMethod | 'testing' | undefined {
-    const { call, index, isKeepAlive, leg } = check;
-    if (isKeepAlive === true) return 'OPTIONS';
+    const { call, index, isKeepAlive, isLastResort, leg } = check;
+    if (isKeepAlive === true || isLastResort === true) return 'OPTIONS';
     const method = this.#methodOf(check);
     if (!method.learn(call, index, this.#begin.bind(this, check))) return 'testing';
     const name = method.name === 'INFO' && !allowedMethods(leg).includes('INFO') ? undefined : method.name;
@@ -251,8 +253,8 @@ export class Liveness {
   }
 
   #responded(check: Check, method: PingMethod, status: number): void {
-    const { call, index, isKeepAlive, leg } = check;
-    const isTelling = isKeepAlive === true || this.#methodOf(check).note(method, status);
+    const { call, index, leg } = check;
+    const isTelling = this.#isTelling(check, method, status);
     if (!isCurrent(check)) {
       skip(check);
     } else if (status === 481) {
@@ -266,9 +268,19 @@ export class Liveness {
     }
   }
 
+  /** Whether a response other than 481 shows that the endpoint knows the call. An agent has not been tested for that. */
+  #isTelling(check: Check, method: PingMethod, status: number): boolean {
+    if (check.isLastResort === true) return false;
+    return check.isKeepAlive === true || this.#methodOf(check).note(method, status);
+  }
+
   #denied(check: Check, method: PingMethod): void {
-    const { avoidsOffers, call, index, leg } = check;
-    if (this.#findingsOf(leg).accepted === method || this.#methodOf(check).isProven(method))
+    const { avoidsOffers, call, index, isLastResort, leg } = check;
+    if (
+      isLastResort === true ||
+      this.#findingsOf(leg).accepted === method ||
+      this.#methodOf(check).isProven(method)
+    )
       this.#parts.lateByes.wait(call, index, this.#end.bind(this, check));
     else if (avoidsOffers === true) check.done?.('cannotTell');
     else this.#pace(check, 'hangUp', this.#confirm.bind(this, check));

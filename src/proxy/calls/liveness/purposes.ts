@@ -14,7 +14,8 @@ export const KEEP_ALIVE: Ending = {
 };
 
 /** Why a pod asks whether an endpoint is still in its call. */
-export type Purpose = 'keepAlive' | 'longCall' | 'missingAck' | 'strayBye' | 'lostNode' | 'restart' | 'move';
+export type Purpose =
+  'keepAlive' | 'longCall' | 'missingAck' | 'silentAgent' | 'strayBye' | 'lostNode' | 'restart' | 'move';
 
 /** How the checks for one purpose are made. */
 export interface PurposeRule {
@@ -30,6 +31,8 @@ export interface PurposeRule {
    * whose test has found no method gets an OPTIONS.
    */
   readonly isRoutine?: boolean;
+  /** The endpoint has stopped its audio. It gets one OPTIONS even if it takes no checks, and its 481 needs no confirmation. */
+  readonly isLastResort?: boolean;
   /** No re-INVITE may confirm a 481. */
   readonly avoidsOffers?: boolean;
 }
@@ -39,6 +42,7 @@ export const PURPOSES: Readonly<Record<Purpose, PurposeRule>> = {
   longCall: { priority: 'check', ending: KEEP_ALIVE, isPrecaution: true, isRoutine: true },
   /** The ACK may only have been lost, so its absence is no reason to end the call. */
   missingAck: { priority: 'retry', ending: KEEP_ALIVE, isPrecaution: true, isRoutine: true },
+  silentAgent: { priority: 'check', ending: KEEP_ALIVE, isLastResort: true },
   /** The endpoint was re-homed, and may have sent its BYE to a former pod. */
   strayBye: { priority: 'check', isPrecaution: true },
   /** A load balancer may have led the BYE to a node that is lost. */
