@@ -68,12 +68,12 @@ async function requestsWithin(ms: number, method = 'OPTIONS'): Promise<number[]>
   return phones.map(({ requests }) => requests.filter((each) => each.method === method).length);
 }
 
-/** In each interval, every phone gets one keep-alive and one OPTIONS for its spare pod, and the pods tell each other nothing of it. */
+/** In each interval, every phone gets one keep-alive and two OPTIONS for its spare pod, and the pods tell each other nothing of it. */
 async function expectRest(): Promise<void> {
   podMessages.length = 0;
   const counts = await requestsWithin(3 * INTERVAL_MS);
   // The pace makes an interval slightly longer, so the last round may be missing.
-  expect(counts.filter((count) => count < 4 || count > 6)).toEqual([]);
+  expect(counts.filter((count) => count < 7 || count > 9)).toEqual([]);
   expect(podMessages).toEqual([]);
 }
 
@@ -148,6 +148,33 @@ describe('Trace 188: idle phones behind NAT stay reachable, and their keep-alive
     await expectRest();
     expect(await unreachedThrough('B')).toEqual([]);
   });
+
+  it.each([0, 1])(
+    'after each has lost OPTIONS number %i for its spare pod, and their pod dies 13 s later',
+    async (lost) => {
+      await start();
+      const ofA = phones.filter((_, index) => index % 3 === 0);
+      for (const phone of ofA) phone.openersUntilLoss = lost;
+      while (ofA.some(({ openersUntilLoss }) => openersUntilLoss >= 0)) await run.run(100);
+      await run.run(13_000);
+      run.world.node('A').crash();
+      await run.run(10_000);
+      expect(await unreachedThrough('B')).toEqual([]);
+    },
+  );
+
+  it.each([45_000, 600_000])(
+    'after a partition of %i ms, if only their own pod can reach them',
+    async (forMs) => {
+      await start();
+      for (const phone of phones) phone.ignoresMaddr = true;
+      await run.run(2 * INTERVAL_MS);
+      await LASTING_FAILURES.longCut(run, { pod: 'A', forMs });
+      await run.run(forMs + 3 * INTERVAL_MS);
+      await expectRest();
+      expect(await unreachedThrough('B')).toEqual([]);
+    },
+  );
 
   it('after one pod has restarted, and the next one dies', async () => {
     await start();

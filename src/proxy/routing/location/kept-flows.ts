@@ -1,8 +1,9 @@
 // The part of a keep-alive that the pod with the flow does. The owner of a binding asks for it once (`NatKeepAlive`), and hears only when
 // the phone begins or ceases to answer.
 //
-// A request lasts as long as the mesh stream over which it came, because its end may have been lost with that stream. The owner repeats
-// its requests on a new stream. The requests of two owners are kept apart, so their order does not matter when a shard moves.
+// The end of a request may be lost with the mesh stream over which it came, so the owner repeats its requests on a new stream. While the
+// owner is out of reach, the keep-alives go on until another owner asks for them.
+// The requests of two owners are kept apart, so their order does not matter when a shard moves.
 
 import type { TimerEntry, TimingWheel } from '../../../runtime/timing-wheel.ts';
 import type { ClusterAddresses } from '../../cluster/cluster-addresses.ts';
@@ -24,6 +25,9 @@ const BATCHES = 20;
 /** A flow that has lost a datagram counts as lossy for this many keep-alives. */
 const LOSSY_ROUNDS = 15;
 
+/** How long a flow is kept open for an owner that is out of reach, in ms. Few phones register for longer. */
+const WITHOUT_OWNER_MS = 3_600_000;
+
 /** The flows that this pod keeps open for one owner. Each owner has a pace of its own, as the limit on bindings is per owner. */
 interface Owner {
   readonly pod: string;
@@ -40,8 +44,14 @@ interface Kept extends PingedPhone {
   readonly pod: string;
   readonly owner: Owner;
   readonly intervalMs: number;
-  readonly stream: number;
+  /** The stream over which the request came; undefined once the owner has been out of reach. */
+  stream: number | undefined;
+  /** When the owner was last within reach, by the monotonic clock. */
+  ownedMs: number;
   timer: TimerEntry | undefined;
+  /** The pauses before the further OPTIONS for the spare pod in this interval, in ms, and the timer of the next one. */
+  sparePausesMs: number[];
+  spareTimer: TimerEntry | undefined;
   /** The misses in a row that the owner has been told of; undefined if it has been told nothing. */
   toldMisses: number | undefined;
   lossyRounds: number;
@@ -70,7 +80,7 @@ export class KeptFlows {
 
   /** Sends keep-alives for a binding of the pod `from`, the first one at once. */
   keep(from: string, { contact, flow, id, intervalMs }: PodMessage & { kind: 'keepFlow' }): void {
-    const { listeners, mesh, wheel } = this.#parts;
+    const { listeners, mesh, monotonicMs, wheel } = this.#parts;
     this.release(from, id);
     const owner = this.#owners.get(from) ?? {
       pod: from,
@@ -86,7 +96,10 @@ export class KeptFlows {
       owner,
       intervalMs,
       stream: mesh.streamTo(from),
+      ownedMs: monotonicMs(),
       timer: undefined,
+      sparePausesMs: [],
+      spareTimer: undefined,
       toldMisses: undefined,
       lossyRounds: 0,
     };
@@ -101,6 +114,7 @@ export class KeptFlows {
     if (!kept) return;
     const { answered, due, flows } = kept.owner;
     this.#parts.wheel.clear(kept.timer);
+    this.#parts.wheel.clear(kept.spareTimer);
     due.delete(kept);
     answered.delete(kept);
     flows.delete(id);
@@ -108,16 +122,26 @@ export class KeptFlows {
   }
 
   readonly #renew = (kept: Kept): void => {
-    const { mesh } = this.#parts;
+    const { mesh, monotonicMs } = this.#parts;
     const { pod } = kept.owner;
-    if (mesh.isUp(pod) && mesh.streamTo(pod) === kept.stream) {
-      this.#ping(kept);
+    const isReached = mesh.isUp(pod);
+    if (isReached) kept.ownedMs = monotonicMs();
+    else kept.stream = undefined;
+    if (!isReached && !this.#outlivesOwner(kept)) {
+      this.release(pod, kept.id);
       return;
     }
-    this.release(pod, kept.id);
-    // An owner that has only stalled still has its stream, and would not repeat its request by itself.
-    this.#tell(kept, 'dropped');
+    this.#ping(kept);
+    // The owner has an interval to repeat its request. One that has only stalled would not do that by itself.
+    if (isReached && mesh.streamTo(pod) !== kept.stream && this.#tell(kept, 'dropped'))
+      this.release(pod, kept.id);
   };
+
+  /** Whether a flow stays open without its owner: no other owner has asked for it. */
+  #outlivesOwner({ id, ownedMs, owner }: Kept): boolean {
+    if (this.#parts.monotonicMs() - ownedMs > WITHOUT_OWNER_MS) return false;
+    return ![...this.#owners.values()].some((other) => other !== owner && other.flows.has(id));
+  }
 
   #ping(kept: Kept): void {
     const { keepAlivePings, monotonicMs, wheel } = this.#parts;
@@ -136,6 +160,9 @@ export class KeptFlows {
   }
 
   #answered(kept: Kept, result: PingResult): void {
+    const { intervalMs, toldMisses } = kept;
+    // Two OPTIONS in each interval let the NAT stay open if one is lost. The very first one is soon repeated, too.
+    kept.sparePausesMs = toldMisses === undefined ? [0.05 * intervalMs, 0.45 * intervalMs] : [intervalMs / 2];
     if (kept.toldMisses !== 0 && this.#tell(kept, 'answered')) kept.toldMisses = 0;
     kept.lossyRounds = result === 'repeated' ? LOSSY_ROUNDS : Math.max(0, kept.lossyRounds - 1);
     kept.owner.answered.add(kept);
@@ -143,13 +170,18 @@ export class KeptFlows {
 
   /** Only the spare pod sees the response that opens the NAT for it, so on a lossy flow it has to send and retransmit the OPTIONS. */
   #openForSpare(kept: Kept): void {
-    const { addresses, keepAlivePings } = this.#parts;
+    const { addresses, keepAlivePings, wheel } = this.#parts;
     const { contact, flow } = kept;
     const spare = sparePodOf(kept, this.#parts);
     if (spare === undefined) return;
     const sentBy = kept.lossyRounds === 0 ? addresses.sentByOf(spare, flow.listener) : undefined;
     if (sentBy === undefined) sendOrDeliver(this.#parts, spare, { kind: 'openNat', contact, flow });
-    else keepAlivePings.openNatFor(sentBy, kept);
+    else {
+      keepAlivePings.openNatFor(sentBy, kept);
+      const pauseMs = kept.sparePausesMs.shift();
+      wheel.clear(kept.spareTimer);
+      if (pauseMs !== undefined) kept.spareTimer = wheel.set(pauseMs, kept.owner.answered.add, kept);
+    }
   }
 
   #tell({ id, owner }: Kept, state: FlowState): boolean {

@@ -12,6 +12,9 @@ export class NatPhone {
   isOn = true;
   /** Its responses go to the Service, whichever pod has asked. */
   respondsToService = false;
+  ignoresMaddr = false;
+  /** So many requests with `maddr` arrive before one is lost; negative for no loss. */
+  openersUntilLoss = -1;
   /** The requests that have passed its NAT. */
   readonly requests: SipText[] = [];
   readonly #run: CallWorld;
@@ -50,7 +53,11 @@ export class NatPhone {
     if (!this.isOn || !message.isRequest || !this.admits(podAt(from))) return;
     this.requests.push(message);
     const maddr = /;maddr=([^;]+)/.exec(message.get('Via'))?.[1];
-    this.#send(writeResponse(message, 200, { toTag: 'p' }), maddr ? `${maddr}:5060` : from);
+    if (maddr && this.openersUntilLoss-- === 0) return;
+    this.#send(
+      writeResponse(message, 200, { toTag: 'p' }),
+      maddr && !this.ignoresMaddr ? `${maddr}:5060` : from,
+    );
   }
 
   #send(message: SipText, to: string): void {
