@@ -102,6 +102,7 @@ export function accept(record: EditableRecord, { from, hop, nowMs, request, sdp 
   const headers: HeaderLine[] = makesOffer(request)
     ? [[H.Contact, `<${agent.remoteTarget}>${agent.contactParams}`]]
     : [];
+  if (makesOffer(request) && agent.supported !== '') headers.push([H.Supported, agent.supported]);
   const own = buildResponse(request, 200, { body, headers });
   const response = parseMessage(own);
   if (!makesOffer(request) || !(response instanceof SipMessage)) return own;

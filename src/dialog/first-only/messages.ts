@@ -1,4 +1,4 @@
-// The last change to a message in a call with an agent. The agent sees no hold, PRACK or session timer, and the other
+// The last change to a message in a call with an agent. The agent sees no hold, PRACK, session timer or precondition, and the other
 // endpoint sees the pod's support for them.
 
 import {
@@ -11,7 +11,7 @@ import {
   withDescription,
   type HeaderId,
 } from '../../sip/index.ts';
-import type { DialogRecord, Leg, LegIndex } from '../record/record.ts';
+import { type DialogRecord, type Leg, type LegIndex, otherLeg } from '../record/record.ts';
 import { mayNegotiate } from '../sdp/description-role.ts';
 import { hasAgent } from './agent-legs.ts';
 import { directionIn, withDirection, withOnlyCodec, withStreamsOf } from './streams.ts';
@@ -19,12 +19,25 @@ import { directionIn, withDirection, withOnlyCodec, withStreamsOf } from './stre
 /** The methods that the pod answers in an agent's place. */
 export const ANSWERED_METHODS: readonly string[] = ['OPTIONS', 'PRACK', 'UPDATE', 'INFO'];
 
+/** The option tags that the pod deals with in an agent's place. */
+const OWN_TAGS = ['100rel', 'timer', 'precondition'];
+
+/** What the other endpoint may send: what an agent has listed, what any agent takes, and what the pod answers. */
+export function allowOf(listed: string): string {
+  const ofAgent = listed.split(',').map((method) => method.trim());
+  return [...new Set([...ofAgent, 'INVITE', 'ACK', 'CANCEL', 'BYE', ...ANSWERED_METHODS])]
+    .filter(Boolean)
+    .join(', ');
+}
+
 /** A finished message for the endpoint of leg `to`, adapted if the call has an agent. */
 export function adaptMessage(record: DialogRecord, to: LegIndex, text: string): string {
   if (!hasAgent(record)) return text;
   const message = parseMessage(text);
   if (!(message instanceof SipMessage) || !mayNegotiate(message) || message.method === 'ACK') return text;
-  return record.legs[to].firstOnly ? forAgent(record.legs[to], message) : forOtherEndpoint(record, message);
+  return record.legs[to].firstOnly
+    ? forAgent(record.legs[to], message)
+    : forOtherEndpoint(record, record.legs[otherLeg(to)], message);
 }
 
 /** Whether a header of a message lists an option tag. */
@@ -36,8 +49,7 @@ function forAgent(leg: Leg, given: SipMessage): string {
   const sdp = sdpOf(given);
   const message = sdp === '' ? given : withDescription(given, shownTo(leg, sdp, given));
   const edit = new MessageEdit(message).remove(H.RSeq).remove(H.SessionExpires).remove(H.MinSE);
-  for (const header of [H.Require, H.Supported])
-    setList(edit, header, without(message, header, '100rel', 'timer'));
+  for (const header of [H.Require, H.Supported]) setList(edit, header, without(message, header, ...OWN_TAGS));
   // The answer may have come in a reliable provisional response only.
   if (message.body === '' && message.method === 'INVITE' && message.status >= 200)
     edit.body('application/sdp', shownTo(leg, leg.sdpSent, message));
@@ -55,15 +67,16 @@ function shownTo({ sdpOriginal }: Leg, sdp: string, { isRequest }: SipMessage): 
   return withOnlyCodec(withStreamsOf(mirrored, sdpOriginal), audioStreamOf(sdp).codecs[0] ?? '');
 }
 
-function forOtherEndpoint({ state }: DialogRecord, message: SipMessage): string {
+function forOtherEndpoint({ state }: DialogRecord, agent: Leg, message: SipMessage): string {
   const edit = new MessageEdit(message);
   // The pod sends PRACKs only for the first INVITE, and only if they need no answer.
-  const isFirst = state === 'early' && message.isRequest && message.toTag === '' && sdpOf(message) !== '';
-  const supported = without(message, H.Supported, '100rel', 'timer');
-  setList(edit, H.Supported, [...supported, ...(isFirst ? ['100rel'] : []), 'timer']);
-  if (message.isRequest) setList(edit, H.Require, without(message, H.Require, '100rel'));
-  if (message.has(H.Allow))
-    setList(edit, H.Allow, [...new Set([...message.list(H.Allow), ...ANSWERED_METHODS])]);
+  const isFirst = state === 'early' && message.toTag === '' && sdpOf(message) !== '';
+  const supported = without(message, H.Supported, ...OWN_TAGS);
+  if (isFirst || !message.isRequest) supported.push('100rel');
+  if (!message.isRequest && sdpOf(message).includes('\na=des:qos')) supported.push('precondition');
+  setList(edit, H.Supported, [...supported, 'timer']);
+  if (message.isRequest) setList(edit, H.Require, without(message, H.Require, '100rel', 'precondition'));
+  setList(edit, H.Allow, [allowOf(message.has(H.Allow) ? message.all(H.Allow).join() : agent.allow)]);
   return edit.toString();
 }
 

@@ -5,6 +5,7 @@ import { agreedCodec, asAnswer, asOffer, audioStreamOf, codecsOf, parseStreams }
 import { otherLeg, type DialogRecord, type LegIndex } from '../record/record.ts';
 import type { DescriptionRole } from '../sdp/description-role.ts';
 import { isAssumed } from './assumed-offer.ts';
+import { withoutPreconditions, withPreconditionsOf } from './preconditions.ts';
 import {
   audioOf,
   directionIn,
@@ -70,7 +71,10 @@ function sessionOf(record: DialogRecord, leg: LegIndex): string {
 function ofOtherEndpoint(record: DialogRecord, { from, offer, role, sdp }: Given): Adapted {
   const { sdpOriginal } = record.legs[otherLeg(from)];
   const direction = directionIn(sdp);
-  const given = withDirection(withEventsOf(sdp, offer ?? sdpOriginal), { ...direction, sends: true });
+  const given = withDirection(withEventsOf(withoutPreconditions(sdp), offer ?? sdpOriginal), {
+    ...direction,
+    sends: true,
+  });
   const transcodes =
     role === 'offer' ? lackingIn(sdp, [codecOfAgent(record, otherLeg(from))], sdpOriginal) : [];
   const masks = transcodes.length > 0 ? audioStreamOf(sdp).codecs.map(nameOf) : [];
@@ -93,7 +97,7 @@ function answerOfAgent(sdp: string, offer: string): Adapted {
   return {
     steps: [{ role: 'answer', sdp: given, transcodes: [] }],
     finish: (relayed) =>
-      withDirection(withSuitesOf(withoutUnofferedEvents(relayed, offer), offer), {
+      withDirection(withPreconditionsOf(withSuitesOf(withoutUnofferedEvents(relayed, offer), offer), offer), {
         sends,
         receives: own.receives && offered.sends,
       }),

@@ -14,6 +14,7 @@ import { takeCSeq } from '../../dialog/messages/epoch-cseq.ts';
 import { viaOver, type Hop, withBranch, type LegHop } from '../../dialog/addresses/hop.ts';
 import { forwardRequest, type ForwardedRequest } from '../../dialog/messages/forward-request.ts';
 import { forwardResponse, type Exchange } from '../../dialog/messages/forward-response.ts';
+import { makesOffer } from '../../dialog/messages/in-dialog-check.ts';
 import { buildLegRequest, type LegRequest } from '../../dialog/messages/local-request.ts';
 import { applyRequest, applyResponse, type Applied } from '../../dialog/record/apply.ts';
 import { hasReferrerLeft } from '../../dialog/record/either-leg.ts';
@@ -196,7 +197,7 @@ export class LegService {
     return {
       ...forwarded,
       applied,
-      text: this.#withOwnAllow(call, otherLeg(from), request.has(H.Allow), forwarded.text),
+      text: this.#withOwnAllow(call, otherLeg(from), getsAllow(call, from, request), forwarded.text),
     };
   }
 
@@ -234,7 +235,7 @@ export class LegService {
     const text = this.#withOwnAllow(
       call,
       to,
-      exchange.request.toTag === '' || exchange.response.has(H.Allow),
+      exchange.request.toTag === '' || getsAllow(call, otherLeg(to), exchange.response),
       relayed,
     );
     call.noteChange();
@@ -280,7 +281,13 @@ export class LegService {
   /** Sends an endpoint a response, once the record is as durable as the response needs. `then` follows it. */
   respond({ call, from, server }: LegTransaction, response: LegResponse, then?: () => void): void {
     const { gateways, runtime, sites, transactions, writer } = this.#parts;
-    const { durability, isOwn = false, status, text } = response;
+    const { durability, isOwn = false, status } = response;
+    const text = this.#withOwnAllow(
+      call,
+      from,
+      isOwn && status < 300 && makesOffer(server.request),
+      response.text,
+    );
     const { method, toTag } = server.request;
     const needsAck = durability === 'answer' && acceptsInvite({ method, status });
     if (toTag !== '') gateways.noteOwnResponse(call[EDIT].legs[from], server.flow, { method, status });
@@ -585,6 +592,11 @@ export class LegService {
       else unreachable?.();
     });
   }
+}
+
+/** Whether a message of the endpoint of leg `from` has an Allow when it is passed on. The pod writes one for an agent. */
+function getsAllow({ record }: Call, from: LegIndex, message: SipMessage): boolean {
+  return message.has(H.Allow) || (record.legs[from].firstOnly !== undefined && makesOffer(message));
 }
 
 /** The way in which another pod has reached a leg: over the leg's connection, or else to the address of this pod's path. */

@@ -8,9 +8,10 @@ import {
   noteOffer,
   presentSession,
 } from '../../../dialog/first-only/later-offers.ts';
+import { awaitsPrecondition, NO_PRECONDITION } from '../../../dialog/first-only/preconditions.ts';
 import { otherLeg, type LegIndex } from '../../../dialog/record/record.ts';
 import { untranslated } from '../../../dialog/sdp/holds.ts';
-import { buildResponse, directionOf, sdpOf } from '../../../sip/index.ts';
+import { buildResponse, directionOf, sdpOf, type HeaderLine } from '../../../sip/index.ts';
 import type { Runtime } from '../../base/runtime.ts';
 import type { Call } from '../../calls/call.ts';
 import type { CallWriter } from '../../calls/call-writer.ts';
@@ -50,6 +51,8 @@ export class AgentOffers {
       call.outbox.add(this.#accept.bind(this, received, ''));
     } else if (isGlare || legs[from].sdpSent === '' || (lacksAnswer && call.phase.name === 'ringing')) {
       this.#refuse(received, 491, 'another offer has no answer yet');
+    } else if (awaitsPrecondition(server.request)) {
+      this.#refuse(received, NO_PRECONDITION.status, 'it requires a precondition', NO_PRECONDITION.headers);
     } else if (sdp === '') {
       this.#accept(received, presentSession(call.record, from, ''));
     } else {
@@ -137,7 +140,7 @@ export class AgentOffers {
     legService.respond(received, { status: 200, text, durability: 'answer', isOwn: true });
   }
 
-  #refuse(received: LegTransaction, status: number, why: string): void {
+  #refuse(received: LegTransaction, status: number, why: string, headers: readonly HeaderLine[] = []): void {
     const { legService, runtime, writer } = this.#parts;
     const { call, from, server } = received;
     const { request } = server;
@@ -153,7 +156,7 @@ export class AgentOffers {
     );
     legService.respond(received, {
       status,
-      text: buildResponse(request, status),
+      text: buildResponse(request, status, { headers }),
       durability: 'soon',
       isOwn: true,
     });

@@ -1,5 +1,5 @@
 import { isAssumed } from '../../../dialog/first-only/assumed-offer.ts';
-import { ANSWERED_METHODS } from '../../../dialog/first-only/messages.ts';
+import { ANSWERED_METHODS, allowOf } from '../../../dialog/first-only/messages.ts';
 import { cseqOrder } from '../../../dialog/messages/in-dialog-check.ts';
 import { findOpen } from '../../../dialog/record/open-request.ts';
 import { allows } from '../../../dialog/record/peer-capabilities.ts';
@@ -21,7 +21,7 @@ import type { AgentOffers } from './agent-offers.ts';
 import type { AgentSounds } from './agent-sounds.ts';
 import type { ReliableResponses } from './reliable-responses.ts';
 
-const ALLOW: HeaderLine = [H.Allow, ['INVITE', 'ACK', 'CANCEL', 'BYE', ...ANSWERED_METHODS].join(', ')];
+const SUPPORTED: HeaderLine = [H.Supported, '100rel, timer'];
 
 export interface AgentRequestsParts {
   readonly agentOffers: AgentOffers;
@@ -73,7 +73,8 @@ export class AgentRequests {
     } else {
       const status = isRepeat && keyPressIn(request) ? 200 : this.#statusFor(received);
       noteResult(call, otherLeg(from), request, status);
-      const text = buildResponse(request, status, { headers: [ALLOW] });
+      const allow: HeaderLine = [H.Allow, allowOf(call.record.legs[otherLeg(from)].allow)];
+      const text = buildResponse(request, status, { headers: [allow, SUPPORTED] });
       legService.respond(received, { status, text, durability: 'request', isOwn: true }, () => {
         agentSounds.playKeys(call, otherLeg(from));
       });

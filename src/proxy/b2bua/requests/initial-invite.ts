@@ -1,6 +1,7 @@
 // The caller's side of a new call, from its INVITE to the final response. It adds the call to the table, replicates it
 // while it rings, and passes the callee's responses to the caller. `CalleeSearch` does the callee's side.
 
+import { awaitsPrecondition, NO_PRECONDITION } from '../../../dialog/first-only/preconditions.ts';
 import type { Applied } from '../../../dialog/record/apply.ts';
 import { buildCancel } from '../../../dialog/messages/cancel.ts';
 import { confirmCallee, noteEarlyDialog, type EarlyDialogs } from '../../../dialog/record/early-dialogs.ts';
@@ -8,7 +9,7 @@ import type { LegHop } from '../../../dialog/addresses/hop.ts';
 import { findOpen } from '../../../dialog/record/open-request.ts';
 import { asRelayed } from '../../../dialog/messages/unavailable.ts';
 import type { TimerEntry } from '../../../runtime/timing-wheel.ts';
-import { flat, H, parseMessage, sdpOf, SipMessage } from '../../../sip/index.ts';
+import { flat, H, parseMessage, sdpOf, SipMessage, type HeaderLine } from '../../../sip/index.ts';
 import type { LimitReports } from '../../base/limit-reports.ts';
 import type { Runtime } from '../../base/runtime.ts';
 import type { Call } from '../../calls/call.ts';
@@ -181,6 +182,10 @@ export class InitialInvite implements SearchUser, Setup {
 
   /** Replicates the call with the CANCEL of an INVITE before that INVITE is sent, so that a standby could cancel it. */
   beforeSending(invite: ClientRequest, send: (invite: ClientRequest) => void): void {
+    if (this.#call.record.legs[1].firstOnly && awaitsPrecondition(this.#server.request)) {
+      this.giveUp(unanswered(NO_PRECONDITION.status), NO_PRECONDITION.headers);
+      return;
+    }
     const parsed = parseMessage(invite.text);
     this.#cancelText = parsed instanceof SipMessage ? flat(buildCancel(parsed, [GOES_ON])) : '';
     this.#invites++;
@@ -230,10 +235,10 @@ export class InitialInvite implements SearchUser, Setup {
     for (const dialog of this.early) dialog.isOver = true;
   }
 
-  giveUp(end: CallEnd): void {
+  giveUp(end: CallEnd, given: readonly HeaderLine[] = []): void {
     const isFull = end === SERVERS_FULL;
     if (isFull) this.#parts.limitReports.add('server_call_limit', this.#server.flow.address);
-    const headers = isFull ? [RETRY_AFTER] : [];
+    const headers = isFull ? [RETRY_AFTER] : given;
     this.#end(end, this.#parts.responder.write(this.#server, { status: end.status, headers }));
     this.#search?.current?.abandon();
   }

@@ -172,7 +172,60 @@ describe('an agent with offers: FirstOnly', () => {
     const success = pod.talk();
     pod.callerSends('MESSAGE', success, { type: 'text/plain', sdp: 'hello' });
     expect(pod.sentTo(ONE, 'MESSAGE')).toHaveLength(1);
-    expect(success.get(H.Allow)).toBe('INVITE, MESSAGE, OPTIONS, PRACK, UPDATE, INFO');
+    expect(success.get(H.Allow)).toBe('INVITE, MESSAGE, ACK, CANCEL, BYE, OPTIONS, PRACK, UPDATE, INFO');
+  });
+
+  test('has what the pod answers listed in each 200, although it writes no Allow', () => {
+    const pod = new AgentCall();
+    const responses = [
+      pod.success,
+      ...['INVITE', 'UPDATE'].map((method) => pod.ask(method, HOLD)),
+      pod.ask('OPTIONS'),
+    ];
+    for (const response of responses) {
+      expect(response.get(H.Allow)).toBe('INVITE, ACK, CANCEL, BYE, OPTIONS, PRACK, UPDATE, INFO');
+      expect(response.list(H.Supported)).toEqual(expect.arrayContaining(['100rel', 'timer']));
+    }
+  });
+
+  describe('and a caller that requires preconditions', () => {
+    const withStatus = (local: string): Content => ({
+      headers: [[H.Require, 'precondition']],
+      sdp: sdpAt(
+        CALLER.address,
+        `a=curr:qos local ${local}`,
+        'a=curr:qos remote none',
+        'a=des:qos mandatory local sendrecv',
+        'a=des:qos optional remote send',
+      ),
+    });
+
+    test('never sees them, and the caller learns that they are met', () => {
+      const pod = new AgentCall(withStatus('sendrecv'));
+      const [invite] = pod.callsAt(ONE);
+      expect([invite.has(H.Require), invite.body.includes('qos')]).toEqual([false, false]);
+      expect(pod.success.body.match(/a=.*qos.*/g)).toEqual([
+        'a=curr:qos remote sendrecv',
+        'a=curr:qos local sendrecv',
+        'a=des:qos mandatory remote sendrecv',
+        'a=des:qos optional local recv',
+      ]);
+      expect(pod.ask('INVITE', withStatus('sendrecv')).body).toBe(pod.success.body);
+    });
+
+    test('is not called before they are met: the pod declines them', () => {
+      const pod = new AgentCall(withStatus('none'));
+      expect([pod.success.status, pod.success.get(H.Unsupported), pod.callsAt(ONE)]).toEqual([
+        420,
+        'precondition',
+        [],
+      ]);
+    });
+
+    test('keeps its session if a later offer has unmet ones', () => {
+      const pod = new AgentCall();
+      expect([pod.ask('UPDATE', withStatus('none')).status, pod.methods]).toEqual([420, ['INVITE', 'ACK']]);
+    });
   });
 
   test('has its own hold passed on, and does not learn of the hold of the caller from the answer', () => {
