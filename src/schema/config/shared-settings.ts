@@ -204,7 +204,7 @@ export const sharedSettings = {
       },
       mediaTimeoutMs: {
         schema: duration(2_000, HOUR_MS),
-        doc: 'Ends a call whose media relay has got no RTP from either endpoint for this long, unless it is on hold. The pod asks the relay four times in that time. Default: never.',
+        doc: 'Ends a call whose media relay has got no RTP from either endpoint for this long, unless it is on hold. For a server with `offers: FirstOnly`, its own silence is enough, and `whenServerLost` applies. The pod asks the relay four times in that time. Default: never.',
         optional: true,
       },
       checkLongCalls: {
