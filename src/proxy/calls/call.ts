@@ -89,6 +89,8 @@ export class Call implements MediaCall {
   readonly [EDIT]: EditableRecord;
   /** When the call came to this pod, by the wall clock. */
   readonly addedMs: number;
+  /** Changed only by `ENTER`. */
+  readonly phase: CallPhase;
   readonly outbox: Outbox;
   readonly slot: OperationSlot = new OperationSlot();
   readonly replication: ReplicationState = { acknowledged: undefined, sent: undefined };
@@ -144,7 +146,7 @@ export class Call implements MediaCall {
   readonly transactions: TransactionAccount = { bytes: 0 };
   /** The second of the wall clock in which the call is reviewed next, if not negative. Written by `CallReviews`. */
   reviewSecond = -1;
-  #phase: CallPhase;
+
   readonly #events: CallEvents;
   #bytes = 0;
   #copyBytes = 0;
@@ -154,7 +156,7 @@ export class Call implements MediaCall {
     this.outbox = new Outbox(runtime);
     this.record = record;
     this[EDIT] = record;
-    this.#phase = phase;
+    this.phase = phase;
     this.#events = events;
   }
 
@@ -177,8 +179,8 @@ export class Call implements MediaCall {
     const copyBefore = this.#copyBytes;
     this.#bytes = recordBytes(this.record);
     this.#copyBytes = this.#bytes - uncopiedBytes(this.record);
-    if (this.#phase.name === 'ringing')
-      for (const dialog of this.#phase.setup.early) this.#bytes += earlyDialogBytes(dialog);
+    if (this.phase.name === 'ringing')
+      for (const dialog of this.phase.setup.early) this.#bytes += earlyDialogBytes(dialog);
     this.#events.resized(this, this.#bytes - before, this.#copyBytes - copyBefore);
     this.noteChange();
     this.slot.change?.notify();
@@ -187,10 +189,6 @@ export class Call implements MediaCall {
   /** Has the call's deadlines computed again. Changes of the record and the phase do that by themselves. */
   noteChange(): void {
     if (this.reviewSecond !== QUEUED) this.#events.changed(this);
-  }
-
-  get phase(): CallPhase {
-    return this.#phase;
   }
 
   /** The endpoint of this leg has sent a message. */
@@ -204,12 +202,12 @@ export class Call implements MediaCall {
 
   /** Changes the phase; false if the table of phases does not allow it, and the call stays in its phase. */
   [ENTER](phase: CallPhase): boolean {
-    const { name: from } = this.#phase;
+    const { name: from } = this.phase;
     if (!mayFollow(from, phase.name)) {
       this.#events.rejected(this, phase.name);
       return false;
     }
-    this.#phase = phase;
+    (this as { phase: CallPhase }).phase = phase;
     this.#events.entered(this, from);
     this.noteChange();
     if (phase.name !== 'up' && phase.name !== 'ending') this.slot.clear();
@@ -238,7 +236,7 @@ export class Call implements MediaCall {
     const { open, refers } = this.record;
     switch (activity) {
       case 'offer':
-        return this.#phase.name !== 'ringing' && open.some(({ acked, answer }) => !acked && answer === '');
+        return this.phase.name !== 'ringing' && open.some(({ acked, answer }) => !acked && answer === '');
       case 'ack':
         return open.some(({ acked, answer }) => !acked && answer !== '');
       case 'transfer':
@@ -254,7 +252,7 @@ export class Call implements MediaCall {
       case 'askingCallee':
         return this.slot.offers?.isAsking(1) === true;
       default:
-        return activity === this.#phase.name || activity === this.slot.current?.kind;
+        return activity === this.phase.name || activity === this.slot.current?.kind;
     }
   }
 }
