@@ -3795,7 +3795,7 @@ spec:
                       maximum: 2592000
                       x-kubernetes-preserve-unknown-fields: true
                     mediaTimeout:
-                      description: "Ends a call whose media relay has got no RTP from either endpoint for this long, unless it is on hold. The pod asks the relay four times in that time. Default: never. A duration from 2s to 1h."
+                      description: "Ends a call whose media relay has got no RTP from either endpoint for this long, unless it is on hold. For a server with `offers: FirstOnly`, its own silence is enough, and `whenServerLost` applies. The pod asks the relay four times in that time. Default: never. A duration from 2s to 1h."
                       nullable: true
                       pattern: ^[0-9.]+$|^([0-9.]+ *((m|milli)?s(ec(ond)?s?)?|m(in(ute)?s?)?|h((ou)?rs?)?|d(ays?)?|w(eeks?)?|[a-z]*[A-Z]\w*) *)+$
                       maxLength: 40
