@@ -38,7 +38,10 @@ export class TranslatedFlows {
     const begins = via
       ? via.host !== flow.address
       : message.method === 'OPTIONS' && this.#targetHosts.has(flow.address);
-    if (!begins && !this.#hasAny) return;
+    if (begins || this.#hasAny) this.#use(flow, via, begins);
+  }
+
+  #use(flow: Flow, via: SipMessage['via'], begins: boolean): void {
     const key = keyOf(flow);
     const known = this.#uses.get(key);
     if (!begins && !known) return;

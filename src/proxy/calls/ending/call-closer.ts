@@ -261,22 +261,20 @@ export class CallCloser {
     this.#ends.end(record.shard, record);
     if (cause === 'bye') transfers.add(call);
     if (cause === 'left') lateByes.missed(record.id);
-    const { signs, unknownSince } = call;
-    // An endpoint that denies the call without a BYE of its own may have left long ago.
-    if (unknownSince && unknownSince.by !== record.hangUp?.by && signs?.haveByesCrossed !== true)
-      noteUnattended(record.legs[unknownSince.by], 0);
-    const known = knownCause(record, cause);
-    const endOf = this.#endOf.bind(
-      this,
-      call,
-      { cause: known, reason },
-      record.hangUp?.atMs ?? this.#runtime.wallMs(),
-    );
-    const isFound = !record.hangUp && FOUND_ENDED.includes(known);
-    const end = endOf(isFound || receipts !== undefined);
-    if (known === 'left' && unknownSince) record.hangUp = { ...unknownSince, reason };
-    this.#runtime.metrics.countCallEnded(known);
     this.#countIfLost(call, cause);
+    this.#settle(call, { cause: knownCause(record, cause), reason }, receipts);
+  }
+
+  /** Settles the end of an answered call, and has it billed. */
+  #settle(call: Call, ending: Ending, receipts: ByeReceipts | undefined): void {
+    const { cause, reason } = ending;
+    const record = call[EDIT];
+    noteDenial(call);
+    const isFound = !record.hangUp && FOUND_ENDED.includes(cause);
+    const endOf = this.#endOf.bind(this, call, ending, record.hangUp?.atMs ?? this.#runtime.wallMs());
+    const end = endOf(isFound || receipts !== undefined);
+    if (cause === 'left' && call.unknownSince) record.hangUp = { ...call.unknownSince, reason };
+    this.#runtime.metrics.countCallEnded(cause);
     for (const listener of this.#closeListeners) listener(record);
     if (receipts)
       this.#billLater(record, receipts, end, () => endOf(isFound || receipts.accepted.length < 2));
@@ -338,6 +336,12 @@ export class CallCloser {
     const wasUnattended = longestMs > 0 && endMs - answeredMs - longestMs > OVERDUE_MS;
     return takenFrom !== undefined && (wasUnattended || siteReach.awaitedFor(answeredMs) > 0);
   }
+}
+
+/** An endpoint that has denied the call without a BYE of its own may have left long ago. */
+function noteDenial({ [EDIT]: record, signs, unknownSince }: Call): void {
+  if (unknownSince && unknownSince.by !== record.hangUp?.by && signs?.haveByesCrossed !== true)
+    noteUnattended(record.legs[unknownSince.by], 0);
 }
 
 /**

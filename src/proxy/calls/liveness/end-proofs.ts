@@ -35,6 +35,12 @@ export function deniesCall({ phase, record }: Call, { method, status }: SipMessa
   return status === 481 && phase.name === 'up' && !record.subscription && ABOUT_CALL.has(method);
 }
 
+/** Whether a path is a flow over UDP to another address than the endpoint has named. */
+function isTranslated(path: Path, host: string, port: number): boolean {
+  const hasOtherPort = path.kind === 'source' && isIP(host) !== 0 && port !== path.port;
+  return path.transport === 'UDP' && (hasOtherPort || isOtherHost(host, path.address));
+}
+
 export class EndProofs {
   readonly #parts: EndProofsParts;
 
@@ -68,8 +74,7 @@ export class EndProofs {
   #leadsToEndpoint({ record }: Call, leg: Leg, path: Path): boolean {
     const { config, mesh, translatedFlows } = this.#parts;
     const { host = '', port = SIP_PORT } = parseUri(nextHopUri(leg)) ?? {};
-    const hasOtherPort = path.kind === 'source' && isIP(host) !== 0 && port !== path.port;
-    if (path.transport !== 'UDP' || !(hasOtherPort || isOtherHost(host, path.address))) return true;
+    if (!isTranslated(path, host, port)) return true;
     // The flow of a registered phone is kept open.
     if (leg.connectedTo !== '' && config.registrations.keepAliveMs !== 0) return true;
     const { sender, sinceMs } = translatedFlows.useOf(path);

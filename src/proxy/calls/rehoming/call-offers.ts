@@ -334,24 +334,32 @@ export class CallOffers implements OwnOffers {
   }
 
   #failed({ cseq, leg }: RehomeEffect & { type: 'request' }, flow: Flow, cause: Failure): void {
-    const { lostCalls, silentEndpoints, siteReach } = this.#parts;
+    const { lostCalls } = this.#parts;
     const call = this.#call;
     const report = (othersReached: boolean): void => {
       this.notify({ type: 'silence', leg, cseq, othersReached });
     };
-    if (cause !== 'audio' && call.may('act') && siteReach.silenceCounts(call.record)) this.misses[leg]++;
-    const isAwaited = cause === 'transport' && this.#awaits(leg);
-    const isSilent = cause === 'timeout' || cause === 'transport';
-    // Silence towards a pod without the lease proves nothing about the endpoint.
-    const mayCount = isSilent && !isAwaited && call.may('conclude') && this.#reachesOthers(flow);
-    const silence = mayCount ? silentEndpoints.of(call.record, leg) : 'onlyHere';
-    if (cause === 'audio' || (mayCount && silence === 'onlyHere')) this.#rehomed?.noteAlive(leg);
-    if (silence === 'onlyHere') report(false);
+    if (cause === 'audio') this.#rehomed?.noteAlive(leg);
+    else if (call.may('act') && this.#parts.siteReach.silenceCounts(call.record)) this.misses[leg]++;
+    const silence =
+      cause === 'timeout' || cause === 'transport' ? this.#silenceOf(leg, flow, cause) : undefined;
+    if (silence === undefined) report(false);
     else
       this.#listen(leg, (hasAudio) => {
         if (hasAudio || cause !== 'timeout' || !lostCalls.serverGone(call, leg, 'silent'))
           report(!hasAudio && silence === 'confirmed');
       });
+  }
+
+  /** What the silence of an endpoint means; undefined if it proves nothing, as towards a pod without the lease. */
+  #silenceOf(leg: LegIndex, flow: Flow, cause: 'timeout' | 'transport'): 'confirmed' | 'open' | undefined {
+    const call = this.#call;
+    const isAwaited = cause === 'transport' && this.#awaits(leg);
+    if (isAwaited || !call.may('conclude') || !this.#reachesOthers(flow)) return undefined;
+    const silence = this.#parts.silentEndpoints.of(call.record, leg);
+    if (silence !== 'onlyHere') return silence;
+    this.#rehomed?.noteAlive(leg);
+    return undefined;
   }
 
   /** Asks the relay before silence may end the call. `use` is dropped if the leg gets another endpoint meanwhile. */
