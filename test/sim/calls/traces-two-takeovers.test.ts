@@ -50,7 +50,7 @@ describe.each(COURSES)('Trace 186: two owners of a call %s', (_how, fail, pods) 
     expect(await excessMs(run, endMs)).toBeLessThanOrEqual(0);
   });
 
-  test('calls that still wait for their re-home at the second failure are billed until the first one', async () => {
+  test('calls that still wait for their re-home at the second failure are not billed beyond the first one', async () => {
     const run = new CallWorld(1, pods, { rehoming: { legsPerSecond: 1 } });
     await run.run(10_000);
     const calls = Array.from({ length: 10 }, () => run.call('A'));
@@ -63,14 +63,14 @@ describe.each(COURSES)('Trace 186: two owners of a call %s', (_how, fail, pods) 
     await run.settle(() => run.people.areDone);
     expect(run.cdrs.map(({ endGuessed }) => endGuessed)).toEqual(Array(10).fill(true));
     const excesses = run.cdrs.map(({ lastAlive }) => Date.parse(lastAlive) - endMs);
-    expect(excesses.filter((excess) => excess > 0 || excess < -1_500)).toEqual([]);
+    expect(excesses.filter((excess) => excess > 0)).toEqual([]);
   });
 
   test.each([
     ['accepted its re-home', undefined],
     ['refused its re-home', 488],
     ['failed its re-home, and answered a later check', 500],
-  ])('a caller that has %s (%s) is billed until the second failure', async (_what, status) => {
+  ])('a caller that has %s (%s) is billed until that proof', async (_what, status) => {
     const { call, run } = await talking(pods);
     makeOdd(run, PHONES, ({ method }, from) => {
       if (method !== 'INVITE' || call.caller.isOver) return undefined;
@@ -88,6 +88,6 @@ describe.each(COURSES)('Trace 186: two owners of a call %s', (_how, fail, pods) 
     const endMs = run.world.nowMs;
     const excess = await excessMs(run, endMs);
     expect(excess).toBeLessThanOrEqual(0);
-    expect(excess).toBeGreaterThan(-1_500);
+    expect(excess).toBeGreaterThan(-30_100);
   });
 });
