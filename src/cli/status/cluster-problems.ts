@@ -10,10 +10,11 @@ import type { PodDetails } from '../../schema/reports/pod-report.ts';
 import { ALL_KINDS } from '../../schema/reports/problem-kinds.ts';
 import { sipClusterStatusSchema } from '../../schema/status/cluster-status-schema.ts';
 import type { Session } from '../console-context.ts';
+import { mayServe } from './verdict.ts';
 
 /**
  * The problems of a cluster, worst first: those that pods report, one for each pod that did not answer, and those that
- * only operators know.
+ * only operators know. A cluster without a ready pod always has a critical one.
  */
 export function clusterProblems(
   pods: readonly PodDetails[],
@@ -25,7 +26,18 @@ export function clusterProblems(
   const isReported = (pod: string): boolean =>
     known.some(({ kind, subject }) => kind === 'MemberDown' && subject === pod);
   const unheard = [...silent].filter(([pod]) => !isReported(pod));
-  return worstFirst([...reported, ...ofOperators, ...unheard.map(silenceOf)]);
+  const all = [...reported, ...ofOperators, ...unheard.map(silenceOf)];
+  const isUnexplained =
+    pods.length > 0 && !mayServe(pods) && !all.some(({ severity }) => severity === 'critical');
+  return worstFirst(isUnexplained ? [outageOf(pods), ...all] : all);
+}
+
+function outageOf(pods: readonly PodDetails[]): ClusterProblem {
+  const { cost, severity } = ALL_KINDS.NoPodReady;
+  const reasons = new Set(pods.filter(({ role }) => role === 'proxy').map(({ reason }) => reason));
+  const what = ['no pod accepts new calls', ...reasons].join('; ');
+  const action = 'Uncordon or start a pod, or wait for one that is starting.';
+  return { kind: 'NoPodReady', severity, subject: '', what, cost, action, since: '', pods: [] };
 }
 
 function silenceOf([subject, why]: [string, string]): ClusterProblem {

@@ -126,6 +126,12 @@ test('a planned replacement is one note', async () => {
   );
 });
 
+test('--check is critical if no pod is ready, even if no pod lists a problem, and not while one pod is', async () => {
+  const cordoned = PODS.map((pod) => report(pod, { ready: false, reason: 'cordoned' }));
+  expect((await status(cordoned, '--check'))[0]).toBe('CRITICAL: no pod accepts new calls; cordoned');
+  expect((await status([report('edge-0'), ...cordoned.slice(1)], '--check'))[0]).toMatch(/^OK/);
+});
+
 test('a dead carrier is one problem with its results', async () => {
   const problems = [
     entry('TargetUnregistered', 'carrier', 'not registered'),
