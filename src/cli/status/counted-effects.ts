@@ -2,7 +2,7 @@
 
 import { podNameOf } from '../../schema/base/member-id.ts';
 import type { PodDetails } from '../../schema/reports/pod-report.ts';
-import { NEW_MAY_FAIL, type Effect } from '../../schema/reports/problem-effects.ts';
+import { ANY_MAY_FAIL, NEW_MAY_FAIL, type Effect } from '../../schema/reports/problem-effects.ts';
 import { effectOf } from '../../schema/reports/problem-kinds.ts';
 import type { Entry } from './explained-problems.ts';
 
@@ -12,7 +12,8 @@ export type CountedEffect = Effect & Pick<Entry, 'subject'>;
 /** The effects of these entries, without `ownerless` and `needRelay`. `pods` are those that have answered. */
 export function countedEffects(entries: readonly Entry[], pods: readonly PodDetails[]): CountedEffect[] {
   const counted = entries.map((entry) => ({
-    ...effectOf(entry),
+    // Without any relay there is nothing left to protect.
+    ...(effectOf(entry).newCalls === 'needRelay' && pods.some(lacksRelay) ? ANY_MAY_FAIL : effectOf(entry)),
     subject: entry.subject,
     newCalls: newCallsOf(entry, pods),
     liveCalls: liveCallsOf(entry, pods),

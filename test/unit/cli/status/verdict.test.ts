@@ -114,7 +114,8 @@ test.each([
   expect(verdictOf(podsWith(), [entry(kind, severity)]).text).toBe(text);
 });
 
-const NO_RELAY = 'New calls fail if they need a media relay of x, and live calls may have no audio.';
+const NO_RELAY =
+  /^New calls fail if they need a media relay of target x, and live calls may have no audio\.$/;
 
 test.each([
   [
