@@ -49,7 +49,7 @@ export class MeshView {
   readonly #dead = new Set<string>();
   readonly #stuck = new Set<string>();
   readonly #everAlive = new Set<string>();
-  readonly #aliveListeners: (() => void)[] = [];
+  readonly #aliveListeners: ((pod: string) => void)[] = [];
   readonly #deathListeners: ((pod: string) => void)[] = [];
   readonly #linkListeners: ((pod: string) => void)[] = [];
   readonly #streamListeners: (() => void)[] = [];
@@ -221,7 +221,7 @@ export class MeshView {
   }
 
   /** Calls `listener` whenever another pod is reported alive. */
-  onAlive(listener: () => void): void {
+  onAlive(listener: (pod: string) => void): void {
     this.#aliveListeners.push(listener);
   }
 
@@ -370,7 +370,7 @@ export class MeshView {
     if (this.#mesh.report().members.find((member) => member.pod === pod)?.role === 'proxy') {
       this.#alive.add(pod);
       this.#everAlive.add(pod);
-      for (const listener of this.#aliveListeners) listener();
+      for (const listener of this.#aliveListeners) listener(pod);
     }
     for (const listener of this.#linkListeners) listener(pod);
   }

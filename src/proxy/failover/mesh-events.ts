@@ -4,7 +4,6 @@ import type { CopyWaits } from '../calls/copy-waits.ts';
 import type { ClusterAddresses } from '../cluster/cluster-addresses.ts';
 import type { LeavingPods } from '../cluster/leaving-pods.ts';
 import type { MeshView } from '../cluster/mesh-view.ts';
-import type { MissingTables } from '../cluster/missing-tables.ts';
 import type { PodInbox } from '../cluster/pod-inbox.ts';
 import type { StalledPods } from '../cluster/stalled-pods.ts';
 import type { Dispatcher } from '../b2bua/dispatch/dispatcher.ts';
@@ -23,7 +22,6 @@ export interface MeshEventParts {
   readonly inbox: PodInbox;
   readonly leaving: LeavingPods;
   readonly mesh: MeshView;
-  readonly missingTables: MissingTables;
   readonly owners: OwnerChanges;
   readonly stalled: StalledPods;
   readonly targetRegistrations: TargetRegistrations;
@@ -107,7 +105,6 @@ export class MeshEvents {
         else addresses.announce();
         return;
       case 'member':
-        this.#parts.missingTables.noteMember(effect.pod, effect.alive);
         if (effect.alive) this.#parts.leaving.returned(effect.pod);
         else this.#podDied(effect.pod);
         return;
