@@ -4,7 +4,6 @@ import { RepeatedTask } from '../../../runtime/repeated-task.ts';
 import type { ProxyConfig } from '../../../schema/config/proxy-config.ts';
 import type { Runtime } from '../../base/runtime.ts';
 import type { MeshView } from '../../cluster/mesh-view.ts';
-import type { PodMessenger } from '../../cluster/pod-messenger.ts';
 import type { NewCallPlacement, ShardTable } from '../../cluster/placement.ts';
 import type { ReachTable } from '../../cluster/reach/reach-table.ts';
 import type { ServiceStates } from '../../cluster/service-states.ts';
@@ -27,7 +26,6 @@ export interface StepBackParts {
   readonly successors: Successors;
   readonly list: MoveList;
   readonly mesh: MeshView;
-  readonly messenger: PodMessenger;
   readonly placement: NewCallPlacement;
   readonly reach: ReachTable;
   readonly runtime: Runtime;
@@ -57,18 +55,17 @@ export class StepBack {
 
   /** Decides the pod's service state, and tells the other pods of the site. Returns whether the fault lasts. */
   #round(): boolean {
-    const { config, faults, mesh, messenger, reach, serviceStates } = this.#parts;
+    const { config, faults, mesh, reach, serviceStates } = this.#parts;
     const broken = (config.rehoming.stepBack === false ? undefined : faults.review())?.paths ?? [];
     if (broken.length === 0 && this.#serviceState === 'serving') return false;
-    const { sitePods } = reach;
     const step = nextStep({
       pod: mesh.pod,
       serviceState: this.#serviceState,
-      others: new Map(sitePods.map((pod) => [pod, serviceStates.of(pod)])),
+      others: new Map(reach.sitePods.map((pod) => [pod, serviceStates.of(pod)])),
       broken: broken.map(({ comparison }) => comparison),
     });
     this.#serviceState = step.serviceState;
-    for (const pod of sitePods) messenger.send(pod, { kind: 'standing', standing: step.serviceState });
+    serviceStates.announce(step.serviceState);
     this.#apply(step, broken);
     return broken.length > 0;
   }
