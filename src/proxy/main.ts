@@ -124,9 +124,7 @@ export async function runProxy(written: ProxyConfig, file: ConfigFile): Promise<
   const isOpen = assignment.missing.length === 0;
   if (isOpen) await pod.start();
   await node.start();
-  voterFile.start(() => {
-    pod.messenger.broadcast({ kind: 'cannotVote' });
-  });
+  voterFile.start(pod.unwritable.announce.bind(pod.unwritable));
   if (config.control) await control?.start(config.control.bind);
   keys.follow(feed.touch);
   built.problems.startLooking();

@@ -17,7 +17,7 @@ export class CheckedStore implements VoterStore {
   readonly #clock: Pick<Clock, 'after'>;
   readonly #changed: (trouble: string) => void;
   /** Undefined before the start. */
-  #announce: (() => void) | undefined;
+  #announce: ((hasTrouble: boolean) => void) | undefined;
   /** The last bytes that were read, or are to be written. */
   #bytes: Uint8Array | undefined;
   /** Settles when the store is free; undefined if it is. */
@@ -49,10 +49,10 @@ export class CheckedStore implements VoterStore {
   }
 
   /**
-   * Begins the test writes, and begins to call `announce` every second while there is trouble. The process must have
+   * Begins the test writes, and begins to tell `announce` every second whether there is trouble. The process must have
    * the mesh's address by now, which shows that no other one uses the store.
    */
-  start(announce: () => void): void {
+  start(announce: (hasTrouble: boolean) => void): void {
     this.#announce = announce;
     this.#check();
   }
@@ -100,7 +100,7 @@ export class CheckedStore implements VoterStore {
       this.#ticks++;
       if (this.#access && this.#ticks >= HUNG_TICKS)
         this.#set(`the disk has not answered for ${HUNG_TICKS} s`);
-      if (this.#trouble !== '') this.#announce?.();
+      this.#announce?.(this.#trouble !== '');
       const isDue = this.#ticks >= CHECK_TICKS || this.#trouble !== '' || this.#contrary > 0;
       if (isDue && this.#announce) this.#check();
     });

@@ -27,7 +27,7 @@ async function write(bytes: Uint8Array): Promise<void> {
 
 async function start(seconds = 0): Promise<void> {
   await store.read();
-  store.start(() => announced++);
+  store.start((hasTrouble) => (announced += Number(hasTrouble)));
   await pass(seconds);
 }
 
