@@ -72,7 +72,7 @@ const CALL_FILE = 'calls';
  */
 const MAX_CALL_FILE_BYTES = MEMORY_BYTES / 2;
 
-/** How often a pod that has drained tells the others that it stops, in ms. */
+/** How often a pod that stops tells the witnesses so, in ms. */
 const ANNOUNCE_MS = 1_000;
 
 /** How long a pod whose drain has ended calls stays, so that the operator reads their number and writes an Event, in ms. */
@@ -165,10 +165,7 @@ async function drainAndStop(built: ProxyProcess): Promise<void> {
   }, ANNOUNCE_MS);
   announceToWitnesses(built);
   await pod.leave(control && (() => control.plannedMoves));
-  // The pod keeps saying that it leaves, or pods that stop at the same time would soon rely on it to keep their CDRs.
-  const announcing = setInterval(() => {
-    pod.messenger.broadcast({ kind: 'leaving', hasCalls: false });
-  }, ANNOUNCE_MS);
+  pod.leaving.announce(false);
   if (control && pod.lastCalls.ended > 0) {
     built.problems.problems.look();
     feed.touch();
@@ -187,7 +184,6 @@ async function drainAndStop(built: ProxyProcess): Promise<void> {
   await built.history.stop();
   await hep.stop();
   voterFile.stop();
-  clearInterval(announcing);
   clearInterval(announcingToWitnesses);
   const lastCdrs = pod.lastCdrs.find(node.copies(CDR_PREFIX));
   await node.stop();

@@ -2,7 +2,6 @@ import type { ProgramEffect } from '../../mesh/node/mesh-node.ts';
 import { reportFailure, type Runtime } from '../base/runtime.ts';
 import type { CopyWaits } from '../calls/copy-waits.ts';
 import type { ClusterAddresses } from '../cluster/cluster-addresses.ts';
-import type { LeavingPods } from '../cluster/leaving-pods.ts';
 import type { MeshView } from '../cluster/mesh-view.ts';
 import type { PodInbox } from '../cluster/pod-inbox.ts';
 import type { StalledPods } from '../cluster/stalled-pods.ts';
@@ -20,7 +19,6 @@ export interface MeshEventParts {
   readonly dispatcher: Dispatcher;
   readonly handovers: Handovers;
   readonly inbox: PodInbox;
-  readonly leaving: LeavingPods;
   readonly mesh: MeshView;
   readonly owners: OwnerChanges;
   readonly stalled: StalledPods;
@@ -105,8 +103,7 @@ export class MeshEvents {
         else addresses.announce();
         return;
       case 'member':
-        if (effect.alive) this.#parts.leaving.returned(effect.pod);
-        else this.#podDied(effect.pod);
+        if (!effect.alive) this.#podDied(effect.pod);
         return;
       case 'payload':
         inbox.receive(effect.from, effect.bytes, effect.isExpired);
@@ -128,8 +125,7 @@ export class MeshEvents {
   }
 
   #podDied(pod: string): void {
-    const { backlog, dispatcher, leaving, mesh, owners, stalled, transactions } = this.#parts;
-    leaving.remove(pod);
+    const { backlog, dispatcher, mesh, owners, stalled, transactions } = this.#parts;
     if (mesh.wasAlive(pod)) stalled.podDied(pod);
     for (const shard of owners.podDied(pod)) dispatcher.retryHeld(shard);
     const diedMs = this.#runtime.monotonicMs();

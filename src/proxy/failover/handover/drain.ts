@@ -40,7 +40,6 @@ const STAY_LIMIT_MS = RINGING_GRACE_MS;
 const LAST_REQUESTS_MS = 4_000;
 /** How much longer than `drain.deletionWait` the brake may keep calls, in ms. Calls ring on meanwhile, so the grace period covers it. */
 const BRAKE_OVERTIME_MS = RINGING_GRACE_MS;
-const ANNOUNCE_INTERVAL_MS = 500;
 const POLL_MS = 50;
 
 /** Why a pod that drains hands over its shards. */
@@ -87,7 +86,6 @@ export class Drain {
   #successorSinceMs: number | undefined;
   /** How long the brake has kept calls beyond `drain.deletionWait`. The later waits are shorter by this time. */
   #overtimeMs = 0;
-  #announcedMs = -Infinity;
 
   constructor(
     runtime: Runtime,
@@ -358,10 +356,7 @@ export class Drain {
 
   /** Tells the other pods that this one is shutting down. */
   #announce(): void {
-    const nowMs = this.#runtime.monotonicMs();
-    if (nowMs - this.#announcedMs < ANNOUNCE_INTERVAL_MS) return;
-    this.#announcedMs = nowMs;
-    this.#parts.messenger.broadcast({ kind: 'leaving', hasCalls: this.#needsSuccessor() });
+    this.#parts.leaving.announce(this.#needsSuccessor());
   }
 
   async #until(limitMs: number, done: () => boolean): Promise<void> {
