@@ -68,9 +68,6 @@ export function buildOrders(given: Given): OrderServices {
   inbox.on('siteStatus', (from, status) => {
     siteStatuses.learn(from, status);
   });
-  inbox.on('status', (from, status) => {
-    statuses.learn(from, status);
-  });
   inbox.on('orders', (_from, message) => {
     // Under an operator, no pod may give orders to another (decision 0014).
     if (!hasOperator(config)) orders.merge(message.orders);
