@@ -65,9 +65,6 @@ export function buildOrders(given: Given): OrderServices {
   new RelayBoundCalls(base).start();
   new Resignation(base).start();
   siteReach.followDrains((site) => siteStatuses.isDrained(site));
-  inbox.on('siteStatus', (from, status) => {
-    siteStatuses.learn(from, status);
-  });
   inbox.on('orders', (_from, message) => {
     // Under an operator, no pod may give orders to another (decision 0014).
     if (!hasOperator(config)) orders.merge(message.orders);

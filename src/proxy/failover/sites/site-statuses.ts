@@ -1,8 +1,7 @@
 import { sortedBy } from '../../../common/order.ts';
 import type { AnnouncedSiteStatus } from '../../../policy/sites/site-status.ts';
 import type { Sites } from '../../base/sites.ts';
-import type { MeshView } from '../../cluster/mesh-view.ts';
-import type { PodMessenger } from '../../cluster/pod-messenger.ts';
+import { AnnouncedValue, type AnnouncementParts } from '../../cluster/announced-value.ts';
 import { RecentFailures, STEADY_MS } from '../handover/recent-failures.ts';
 
 /**
@@ -22,10 +21,8 @@ interface Taker {
   readonly isAfterFailure: boolean;
 }
 
-export interface SiteStatusesParts {
-  readonly mesh: MeshView;
+export interface SiteStatusesParts extends AnnouncementParts {
   readonly monotonicMs: () => number;
-  readonly messenger: PodMessenger;
   readonly sites: Sites;
 }
 
@@ -35,36 +32,42 @@ export interface SiteStatusesParts {
  */
 export class SiteStatuses {
   readonly #parts: SiteStatusesParts;
-  readonly #heard = new Map<string, { status: AnnouncedSiteStatus; deaths: number }>();
+  readonly #others: AnnouncedValue<'siteStatus', AnnouncedSiteStatus>;
   readonly #takers = new Map<string, Taker>();
   /** When each process was first heard. The entry of a process that is only unreachable is kept. */
   readonly #processes = new Map<string, { boot: string; sinceMs: number }>();
   readonly #failures: RecentFailures;
+  #own: AnnouncedSiteStatus | undefined;
 
   constructor(parts: SiteStatusesParts) {
     this.#parts = parts;
     this.#failures = new RecentFailures(parts.monotonicMs);
+    this.#others = new AnnouncedValue(parts, 'siteStatus', {
+      own: () => this.#own && { kind: 'siteStatus', ...this.#own },
+      read: (status): AnnouncedSiteStatus => status,
+      validMs: Infinity,
+    });
   }
 
   /** The last status of a pod; undefined if it has announced nothing since it was last dead. */
   of(pod: string): AnnouncedSiteStatus | undefined {
     const { mesh } = this.#parts;
-    const heard = this.#heard.get(pod);
-    return mesh.isUp(pod) && heard?.deaths === mesh.deathsOf(pod) ? heard.status : undefined;
+    if (pod === mesh.pod) return this.#own;
+    return mesh.isAlive(pod) ? this.#others.of(pod) : undefined;
   }
 
   /** The pods that take shards, in order; those of one site if it is given. */
   takers(site?: string): string[] {
-    const { sites } = this.#parts;
+    const { mesh, sites } = this.#parts;
     const isTaker = (pod: string): boolean =>
       this.of(pod)?.takesShards === true && (site === undefined || sites.siteOf(pod) === site);
-    return [...this.#heard.keys()].filter(isTaker).sort();
+    return [mesh.pod, ...mesh.alivePods()].filter(isTaker).sort();
   }
 
   /** Whether a site is asked to drain, and none of its pods is in service. */
   isDrained(site: string): boolean {
-    const { sites } = this.#parts;
-    const statuses = [...this.#heard.keys()].flatMap((pod) =>
+    const { mesh, sites } = this.#parts;
+    const statuses = [mesh.pod, ...mesh.alivePods()].flatMap((pod) =>
       sites.siteOf(pod) === site ? (this.of(pod) ?? []) : [],
     );
     return (
@@ -74,14 +77,8 @@ export class SiteStatuses {
   }
 
   announce(status: AnnouncedSiteStatus): void {
-    const { mesh, messenger } = this.#parts;
-    for (const pod of this.#heard.keys()) if (!mesh.isUp(pod)) this.#heard.delete(pod);
-    this.learn(mesh.pod, status);
-    messenger.broadcast({ kind: 'siteStatus', ...status });
-  }
-
-  learn(pod: string, status: AnnouncedSiteStatus): void {
-    this.#heard.set(pod, { status, deaths: this.#parts.mesh.deathsOf(pod) });
+    this.#own = status;
+    this.#others.update();
   }
 
   /**
