@@ -44,7 +44,6 @@ export interface ClusterAddressesParts {
 export class ClusterAddresses {
   names: ClusterNames = new ClusterNames({ targets: [] });
   readonly #parts: ClusterAddressesParts;
-  readonly #repeatOthers: (() => void) | undefined;
   /** When the pod at each address last sent it, in ms. */
   readonly #heard = new Map<string, number>();
   /** Like `#heard`, for the private addresses of pods in other sites, which may belong to any other host in this site. */
@@ -56,10 +55,8 @@ export class ClusterAddresses {
   /** What the other living pods write into Via over UDP. */
   readonly #vias = new Map<string, Announcement['vias']>();
 
-  /** `repeatOthers` is called at each interval, for what else the pods tell each other at that pace. */
-  constructor(parts: ClusterAddressesParts, repeatOthers?: () => void) {
+  constructor(parts: ClusterAddressesParts) {
     this.#parts = parts;
-    this.#repeatOthers = repeatOthers;
     parts.live.follow(['dnsNames', 'listeners', 'serviceNames', 'targets'], (config) => {
       this.names = new ClusterNames(config);
     });
@@ -73,7 +70,6 @@ export class ClusterAddresses {
     const alive = this.#parts.mesh.alivePods();
     for (const pod of this.#vias.keys()) if (!alive.includes(pod)) this.#vias.delete(pod);
     this.announce();
-    this.#repeatOthers?.();
   }
 
   /** Sends all known addresses to the other pods now, and the time, by which they convert this pod's records. */
