@@ -149,9 +149,8 @@ describe('the server at which a pod has registered', () => {
 });
 
 describe('another pod', () => {
-  function announce(): void {
-    const clock = owner.runtime.clock.read();
-    owner.pod.inbox.deliver('b', { kind: 'addresses', addresses: [], others: [], clock });
+  function link(): void {
+    owner.events.dispatch({ kind: 'linked', pod: 'b' });
   }
 
   test('keeps the server and the route until the registration expires, though it hears no more', () => {
@@ -172,16 +171,16 @@ describe('another pod', () => {
     expect([FIRST, SECOND].map((address) => other.sentTo(address, 'REGISTER').length)).toEqual([0, 1]);
   });
 
-  test('that starts later is told as soon as it announces itself', () => {
+  test('that starts later is told as soon as it has a stream', () => {
     owner.mesh.sent.length = 0;
-    announce();
+    link();
     expect(wayOf(hear(newPod()))).toEqual([SECOND, ROUTE]);
   });
 
   test('hears nothing more from a former owner, which itself goes on using the route', () => {
     owner.pod.targetRegistrations.stop();
     owner.mesh.sent.length = 0;
-    announce();
+    link();
     expect([wayOf(owner), wayOf(hear(newPod()))]).toEqual([
       [SECOND, ROUTE],
       [FIRST, []],
