@@ -132,7 +132,7 @@ function addFailover(b2bua: WithB2bua): WithFailover {
 
 async function start(pod: Pod): Promise<void> {
   await pod.wire.start(pod.dispatcher.receive);
-  pod.addresses.start();
+  pod.addresses.announce();
   pod.timers.start();
   pod.relays.start(pod.config.targets);
   pod.targets.start(pod.config);

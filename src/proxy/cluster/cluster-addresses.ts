@@ -2,17 +2,14 @@ import { hostPortKey, splitHostPort } from '../../common/host-port.ts';
 import { scopeOf } from '../../common/ip-address.ts';
 import type { EditableRecord } from '../../dialog/record/record.ts';
 import { tokenOfUri } from '../../dialog/addresses/token.ts';
-import type { TimingWheel } from '../../runtime/timing-wheel.ts';
 import { uriPort, withHostPort, type SipUri } from '../../sip/index.ts';
 import type { TokenKeys } from '../base/keys.ts';
 import type { LiveConfig } from '../base/live-config.ts';
-import type { Runtime } from '../base/runtime.ts';
 import type { KnownTargets } from '../transport/known-targets.ts';
 import type { Listeners } from '../transport/listeners.ts';
-import type { MeshView } from './mesh-view.ts';
+import { AnnouncedValue, type AnnouncementParts } from './announced-value.ts';
 import { ClusterNames } from './cluster-names.ts';
-import type { PodMessenger } from './pod-messenger.ts';
-import { type PodMessage, MESSAGE_LEVEL } from './pod-message.ts';
+import { type MessageOf, MESSAGE_LEVEL } from './pod-message.ts';
 import type { SiteReach } from './reach/site-reach.ts';
 
 /** How often a pod sends the others its addresses, in ms. */
@@ -22,19 +19,15 @@ const TTL_MS = 60_000;
 /** How long URIs may name the pod after that, in ms: a call rings for minutes, and a registrar keeps a Contact for an hour. */
 const NAMED_MS = 3_600_000;
 
-type Announcement = PodMessage & { kind: 'addresses' };
+type Announcement = MessageOf<'addresses'>;
 
-export interface ClusterAddressesParts {
+export interface ClusterAddressesParts extends AnnouncementParts {
   readonly knownTargets: KnownTargets;
   readonly listeners: Listeners;
-  readonly mesh: Pick<MeshView, 'alivePods' | 'pod'>;
   readonly live: LiveConfig;
   readonly monotonicMs: () => number;
-  readonly messenger: PodMessenger;
   readonly siteReach: SiteReach;
-  readonly runtime: Runtime;
   readonly tokens: TokenKeys;
-  readonly wheel: TimingWheel;
 }
 
 /**
@@ -53,41 +46,44 @@ export class ClusterAddresses {
   /** When each address was last announced by another pod than before, as happens all the time behind a common NAT. */
   readonly #sharedMs = new Map<string, number>();
   /** What the other living pods write into Via over UDP. */
-  readonly #vias = new Map<string, Announcement['vias']>();
+  readonly #vias: AnnouncedValue<'addresses', Announcement['vias']>;
 
   constructor(parts: ClusterAddressesParts) {
     this.#parts = parts;
+    this.#vias = new AnnouncedValue(parts, 'addresses', {
+      own: this.#announcement.bind(this),
+      read: (message, pod): Announcement['vias'] => {
+        this.#learn(pod, message);
+        return message.vias ?? this.#vias.of(pod);
+      },
+      repeatMs: ANNOUNCE_MS,
+    });
     parts.live.follow(['dnsNames', 'listeners', 'serviceNames', 'targets'], (config) => {
       this.names = new ClusterNames(config);
     });
   }
 
-  /** Sends all known addresses to the other pods, now and at intervals. */
-  start(): void {
-    this.#parts.wheel.set(ANNOUNCE_MS, () => {
-      this.start();
-    });
-    const alive = this.#parts.mesh.alivePods();
-    for (const pod of this.#vias.keys()) if (!alive.includes(pod)) this.#vias.delete(pod);
-    this.announce();
+  /** Sends all known addresses to the other pods now, and from then on at intervals. */
+  announce(): void {
+    this.#vias.update();
   }
 
-  /** Sends all known addresses to the other pods now, and the time, by which they convert this pod's records. */
-  announce(): void {
+  /** All known addresses, and the time, by which the other pods convert this pod's records. */
+  #announcement(): Announcement {
     const nowMs = this.#parts.monotonicMs();
     // Rounded up, so that no address lives longer by being passed on.
     const others = [...this.#heard].map(([address, atMs]) => ({ address, ageMs: Math.ceil(nowMs - atMs) }));
     // Lasting Contacts are sent because other sites have different ones. They go into `others`, as no single pod has them.
     for (const address of this.#parts.listeners.contacts) others.push({ address, ageMs: 0 });
     const clock = this.#parts.runtime.clock.read();
-    this.#parts.messenger.broadcast({
+    return {
       kind: 'addresses',
       addresses: this.#own,
       others,
       clock,
       level: MESSAGE_LEVEL,
       vias: this.#ownVias,
-    });
+    };
   }
 
   /** Sends this pod's addresses to one pod, before a request that contains them; false if it cannot be reached now. */
@@ -101,11 +97,8 @@ export class ClusterAddresses {
   }
 
   /** Stores the addresses and the time that another pod has sent. */
-  learn(from: string, { addresses, clock, others, vias }: Omit<Announcement, 'kind'>): void {
-    if (clock) {
-      this.#parts.runtime.clock.compare(clock);
-      this.#vias.set(from, vias);
-    }
+  #learn(from: string, { addresses, clock, others }: Announcement): void {
+    if (clock) this.#parts.runtime.clock.compare(clock);
     const nowMs = this.#parts.monotonicMs();
     for (const { address, ageMs } of [...addresses.map((address) => ({ address, ageMs: 0 })), ...others]) {
       const known = this.#isRemote(address, from) ? this.#remote : this.#heard;
@@ -123,7 +116,7 @@ export class ClusterAddresses {
 
   /** The host:port that another pod writes into Via at a listener, over UDP; undefined if it has not announced that. */
   sentByOf(pod: string, listener: string): string | undefined {
-    return this.#vias.get(pod)?.find((each) => each.listener === listener)?.sentBy;
+    return this.#vias.of(pod)?.find((each) => each.listener === listener)?.sentBy;
   }
 
   #notePod(address: string, pod: string): void {

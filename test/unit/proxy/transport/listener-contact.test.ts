@@ -140,8 +140,8 @@ describe('the contact of a listener counts as an address of the cluster', () => 
     pod.pod.addresses.announce();
     const { message } = pod.mesh.sent.findLast((each) => each.message.kind === 'addresses') ?? {};
     if (message?.kind !== 'addresses') throw new Error('nothing was announced');
-    const { addresses } = new TestPod().pod;
-    addresses.learn('b', message);
+    const { addresses, inbox } = new TestPod().pod;
+    inbox.deliver('b', message);
     expect(addresses.has('198.51.100.7', 5060)).toBe(true);
     expect(addresses.podAt('198.51.100.7', 5060)).toBeUndefined();
   });

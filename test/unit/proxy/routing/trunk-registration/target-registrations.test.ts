@@ -148,7 +148,7 @@ describe('the owner of the shard', () => {
   });
 
   test('removes the Contacts of other pods, and only those', () => {
-    pod.pod.addresses.learn('b', { addresses: ['203.0.113.2:5060'], others: [] });
+    pod.pod.inbox.deliver('b', { kind: 'addresses', addresses: ['203.0.113.2:5060'], others: [] });
     accept([`${FORMER_POD};expires=500`, '<sip:account@192.0.2.99>;expires=9', `${OWN_CONTACT};expires=60`]);
     expect(last().list(H.Contact)).toEqual([`${FORMER_POD};expires=0`]);
     expect([last().get(H.Expires), last().callId === registers()[0].callId]).toEqual(['0', false]);
@@ -185,7 +185,7 @@ describe('the owner of the shard', () => {
     'registers again, and removes nothing any more, if a removal leaves the Contacts %j',
     async (left) => {
       const both = [`${FORMER_POD};expires=500`, `${OWN_CONTACT};expires=60`];
-      pod.pod.addresses.learn('b', { addresses: ['203.0.113.2:5060'], others: [] });
+      pod.pod.inbox.deliver('b', { kind: 'addresses', addresses: ['203.0.113.2:5060'], others: [] });
       accept(both);
       accept(left);
       expect(report()).toMatchObject([{ registered: true, why: '' }]);
@@ -207,7 +207,7 @@ describe('the owner of the shard', () => {
   );
 
   test.each([400, 403, 503, 0])('stays registered if a removal gets %i', (status) => {
-    pod.pod.addresses.learn('b', { addresses: ['203.0.113.2:5060'], others: [] });
+    pod.pod.inbox.deliver('b', { kind: 'addresses', addresses: ['203.0.113.2:5060'], others: [] });
     accept([`${FORMER_POD};expires=500`, `${OWN_CONTACT};expires=600`]);
     if (status > 0) answer(status);
     pod.clock.advance(MINUTE_MS);
@@ -219,7 +219,7 @@ describe('the owner of the shard', () => {
   describe('at a registrar that allows one binding', () => {
     const [OWN, REMOVAL] = [[`${OWN_CONTACT};expires=600`], [`${FORMER_POD};expires=0`]];
     beforeEach(() => {
-      pod.pod.addresses.learn('b', { addresses: ['203.0.113.2:5060'], others: [] });
+      pod.pod.inbox.deliver('b', { kind: 'addresses', addresses: ['203.0.113.2:5060'], others: [] });
     });
 
     test.each([403, 503])(
