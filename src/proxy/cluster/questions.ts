@@ -56,9 +56,9 @@ export class Questions<Id, Open extends Question> {
     return question;
   }
 
-  /** Closes and returns all open questions. */
-  closeAll(): Open[] {
-    return [...this.#open.keys()].flatMap((id) => this.close(id) ?? []);
+  /** Closes and returns all open questions, or the chosen ones. */
+  closeAll(isChosen: (question: Open) => boolean = () => true): Open[] {
+    return [...this.#open].flatMap(([id, question]) => (isChosen(question) ? (this.close(id) ?? []) : []));
   }
 
   #expire(id: Id): void {
