@@ -1,5 +1,7 @@
 import { RepeatedTask } from '../../runtime/repeated-task.ts';
 import type { TimerEntry, TimingWheel } from '../../runtime/timing-wheel.ts';
+import type { Runtime } from '../base/runtime.ts';
+import { SilenceTimer } from '../base/silence-timer.ts';
 
 /** What waits for the answer of another pod. */
 export interface Question {
@@ -13,6 +15,8 @@ export interface Question {
 export interface QuestionRules<Open extends Question> {
   /** Without it, a question is asked only once. */
   readonly repeat?: { readonly everyMs: number; readonly ask: (question: Open) => void };
+  /** With it, a question that is asked only once is timed by a `SilenceTimer`, so that stalls of this pod do not count. */
+  readonly runtime?: Runtime;
   /** Called with a question that has timed out. */
   readonly expired: (question: Open) => void;
 }
@@ -20,14 +24,15 @@ export interface QuestionRules<Open extends Question> {
 /** Times and repeats the open questions of one kind. A message to another pod is lost if its stream breaks, or that pod dies. */
 export class Questions<Id, Open extends Question> {
   readonly #wheel: TimingWheel;
-  readonly #expired: QuestionRules<Open>['expired'];
+  readonly #rules: QuestionRules<Open>;
   readonly #open = new Map<Id, Open>();
-  readonly #timers = new Map<Id, TimerEntry>();
+  readonly #timers = new Map<Id, SilenceTimer | TimerEntry>();
   readonly #rounds: RepeatedTask | undefined;
 
-  constructor(wheel: TimingWheel, { expired, repeat }: QuestionRules<Open>) {
+  constructor(wheel: TimingWheel, rules: QuestionRules<Open>) {
+    const { repeat } = rules;
     this.#wheel = wheel;
-    this.#expired = expired;
+    this.#rules = rules;
     this.#rounds = repeat && new RepeatedTask(wheel, repeat.everyMs, this.#round.bind(this, repeat));
   }
 
@@ -37,9 +42,12 @@ export class Questions<Id, Open extends Question> {
 
   /** Starts the timeout, and any repeats, of a question that has just been sent. */
   open(id: Id, question: Open): void {
+    const { runtime } = this.#rules;
     this.close(id);
     this.#open.set(id, question);
     if (this.#rounds) this.#rounds.wake();
+    else if (runtime)
+      this.#timers.set(id, new SilenceTimer(runtime, question.limitMs, this.#expire.bind(this, id)));
     else this.#timers.set(id, this.#wheel.set(question.limitMs, this.#expire.bind(this, id)));
   }
 
@@ -51,7 +59,9 @@ export class Questions<Id, Open extends Question> {
   close(id: Id): Open | undefined {
     const question = this.#open.get(id);
     this.#open.delete(id);
-    this.#wheel.clear(this.#timers.get(id));
+    const timer = this.#timers.get(id);
+    if (timer instanceof SilenceTimer) timer.stop();
+    else this.#wheel.clear(timer);
     this.#timers.delete(id);
     return question;
   }
@@ -63,7 +73,7 @@ export class Questions<Id, Open extends Question> {
 
   #expire(id: Id): void {
     const question = this.close(id);
-    if (question) this.#expired(question);
+    if (question) this.#rules.expired(question);
   }
 
   /** Repeats or expires each open question. Returns whether any are left. */

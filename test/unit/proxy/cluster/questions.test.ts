@@ -1,7 +1,7 @@
 import { beforeEach, expect, test } from '@jest/globals';
 import { Questions } from '../../../../src/proxy/cluster/questions.ts';
 import { TimingWheel } from '../../../../src/runtime/timing-wheel.ts';
-import { ManualClock } from '../fakes.ts';
+import { fakeRuntime, ManualClock } from '../fakes.ts';
 
 let clock: ManualClock;
 let events: string[];
@@ -33,6 +33,17 @@ test('a question is repeated in each round until it is closed or given up', () =
   questions.close('a');
   clock.advance(1_000);
   expect(events).toEqual(['ask a', 'ask b', 'ask b', 'expired b']);
+});
+
+test('with a runtime, a stall of the pod does not age a question that is asked once', () => {
+  const runtime = fakeRuntime(clock);
+  const questions = new Questions(runtime.wheel, { expired: ({ name }) => events.push(name), runtime });
+  for (const name of ['a', 'b']) questions.open(name, { name, limitMs: 250 });
+  clock.sleep(2_000);
+  clock.advance(10);
+  expect([questions.close('a')?.name, events]).toEqual(['a', []]);
+  clock.advance(3_000);
+  expect(events).toEqual(['b']);
 });
 
 test('a stall of the pod does not age a question that is repeated', () => {
