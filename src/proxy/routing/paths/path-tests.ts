@@ -33,14 +33,22 @@ export class PathTests {
 
   /** Tests a path, and calls `done` with the result after `forMs`. Stalls of this pod do not count towards that time. */
   try(dependency: Dependency, forMs: number, done: (finding: Finding) => void): void {
-    const { reach, runtime } = this.#parts;
+    const outcome = this.start(dependency);
+    new SilenceTimer(this.#parts.runtime, forMs, () => {
+      done(outcome());
+    });
+  }
+
+  /** Begins to test a path. The function that it returns ends the test. */
+  start(dependency: Dependency): Outcome {
+    const { reach } = this.#parts;
     const outcome = this.#begin(dependency);
-    new SilenceTimer(runtime, forMs, () => {
+    return () => {
       const finding = outcome();
       const row = dependency.flow ? undefined : reach.get(reachKey(dependency));
       if (row) reach.note(row, finding);
-      done(finding);
-    });
+      return finding;
+    };
   }
 
   /** Sends an OPTIONS along a flow. For a listed server, its prober sends it, and writes the result into the table. */

@@ -2,10 +2,12 @@ import type { Opinion, Survey } from '../../../policy/reach/comparison.ts';
 import type { Finding } from '../../../policy/reach/entry.ts';
 import type { ProxyConfig } from '../../../schema/config/proxy-config.ts';
 import { lacksTable } from '../../../schema/routing/number-settings.ts';
+import type { Runtime } from '../../base/runtime.ts';
 import type { PodMessenger } from '../../cluster/pod-messenger.ts';
 import type { NewCallPlacement } from '../../cluster/placement.ts';
 import type { PodInbox } from '../../cluster/pod-inbox.ts';
 import { type Dependency, type PodMessage, type SurveyPurpose } from '../../cluster/pod-message.ts';
+import { Questions, type Question } from '../../cluster/questions.ts';
 import { type ReachTable } from '../../cluster/reach/reach-table.ts';
 import { CHECK_MS } from '../targets/probe-request.ts';
 import type { PathTests } from './path-tests.ts';
@@ -22,6 +24,12 @@ export interface SurveyQuestion {
   readonly purpose: SurveyPurpose;
 }
 
+interface OpenSurvey extends Question {
+  readonly opinions: Opinion[];
+  readonly own: () => Finding;
+  readonly use: (survey: Survey) => void;
+}
+
 export interface SurveysParts {
   readonly config: ProxyConfig;
   readonly inbox: PodInbox;
@@ -29,13 +37,13 @@ export interface SurveysParts {
   readonly placement: NewCallPlacement;
   readonly reach: ReachTable;
   readonly pathTests: PathTests;
+  readonly runtime: Runtime;
 }
 
 /** Has several pods try one path at the same moment. */
 export class Surveys {
   readonly #parts: SurveysParts;
-  /** The opinions so far, by the number of the question. */
-  readonly #open = new Map<number, Opinion[]>();
+  readonly #open: Questions<number, OpenSurvey>;
   /**
    * The questions of other pods, by the path that this pod is testing for them. They share one test, as all may ask at
    * once.
@@ -45,20 +53,24 @@ export class Surveys {
 
   constructor(parts: SurveysParts) {
     this.#parts = parts;
+    this.#open = new Questions(parts.runtime.wheel, {
+      expired: ({ opinions, own, use }) => {
+        use({ own: own(), opinions });
+      },
+      runtime: parts.runtime,
+    });
     parts.inbox.on('reachQuestion', this.#try.bind(this));
     parts.inbox.on('reach', (pod, { question, reaches, status = 0, takesCalls }) => {
-      this.#open.get(question)?.push({ pod, state: reaches ? 'reached' : 'silent', status, takesCalls });
+      this.#open
+        .get(question)
+        ?.opinions.push({ pod, state: reaches ? 'reached' : 'silent', status, takesCalls });
     });
   }
 
   take(asked: SurveyQuestion, pods: readonly string[], use: (survey: Survey) => void): void {
-    const opinions: Opinion[] = [];
     const question = this.ask(asked, pods);
-    this.#open.set(question, opinions);
-    this.#parts.pathTests.try(asked.dependency, SURVEY_MS, (own) => {
-      this.#open.delete(question);
-      use({ own, opinions });
-    });
+    const own = this.#parts.pathTests.start(asked.dependency);
+    this.#open.open(question, { limitMs: SURVEY_MS, opinions: [], own, use });
   }
 
   /** Has other pods try a path, which brings their entries up to date. Returns the number of the question. */
