@@ -30,7 +30,10 @@ export interface ValueRules<Message, Value> {
   readonly isBlank?: (message: Message) => boolean;
   /** The pods with which values are exchanged; by default all. */
   readonly isWith?: (pod: string) => boolean;
-  /** Whether the value of a pod that counts as dead is kept. */
+  /**
+   * Whether the value of a dead pod still counts; if not, it is forgotten. By default it rests, and counts again if that pod turns out to
+   * be alive before the value lapses.
+   */
   readonly outlives?: (pod: string, value: Value) => boolean;
   readonly repeatMs?: number;
   /** How long a value counts without a repeat; by default until a silent pod would count as dead. */
@@ -41,9 +44,8 @@ export interface ValueRules<Message, Value> {
  * A value that each pod announces about itself. A pod sends its value when it changes, and whenever another pod may have missed it. The
  * value of another pod counts while the process that has sent it lives, and repeats it.
  *
- * The repeats restore a value at a pod that has wrongly taken its sender for dead. Pods of 0.9 also rely on them, since they forget
- * `status` after 2.5 s, `limitedCalls` and `servers` 2 s after `suspectAfter`, `facts` after 30 s, and most other values after 5 s. They
- * do not send a lost withdrawal again either, so a value that is not repeated has to lapse.
+ * A value is also repeated, and lapses without that. Pods of 0.9 rely on the repeats: they forget `status` after 2.5 s, `limitedCalls` and
+ * `servers` 2 s after `suspectAfter`, `facts` after 30 s, `addresses` after 60 s, and the others after 5 s or when they take the sender for dead.
  */
 export class AnnouncedValue<Kind extends PodMessage['kind'], Value> {
   readonly #parts: AnnouncementParts;
@@ -71,16 +73,17 @@ export class AnnouncedValue<Kind extends PodMessage['kind'], Value> {
     });
   }
 
-  /** The value of another pod. One that no longer counts is forgotten. */
+  /** The value of another pod. One that cannot count again is forgotten. */
   of(pod: string): Value | undefined {
     const heard = this.#heard.get(pod);
     if (!heard) return undefined;
     const { mesh, runtime } = this.#parts;
     const { outlives, validMs = mesh.suspectAfterMs + this.#repeatMs + LATE_MS } = this.#rules;
-    const counts = mesh.isDead(pod)
-      ? outlives?.(pod, heard.value)
-      : mesh.bootOf(pod) === heard.boot && runtime.monotonicMs() - heard.atMs < validMs;
-    if (counts === true) return heard.value;
+    const isFresh = runtime.monotonicMs() - heard.atMs < validMs;
+    if (!mesh.isDead(pod)) {
+      if (isFresh && mesh.bootOf(pod) === heard.boot) return heard.value;
+    } else if (outlives?.(pod, heard.value)) return heard.value;
+    else if (isFresh && !outlives) return undefined;
     this.#heard.delete(pod);
     return undefined;
   }

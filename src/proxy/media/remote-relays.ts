@@ -35,6 +35,7 @@ export class RemoteRelays {
       },
       isWith: (pod) => !parts.siteReach.isNear(pod),
       validMs: Infinity,
+      outlives: () => false,
     });
   }
 

@@ -46,6 +46,7 @@ export class SiteStatuses {
       own: () => this.#own && { kind: 'siteStatus', ...this.#own },
       read: (status): AnnouncedSiteStatus => status,
       validMs: Infinity,
+      outlives: () => false,
     });
   }
 

@@ -24,8 +24,6 @@ export class SharedPathFacts {
     this.#others = new AnnouncedValue(parts, 'facts', {
       own: () => this.#own && { kind: 'facts', facts: this.#own, systemMs: Math.round(systemMs()) },
       read: (message, pod) => ({ ...message.facts, pod, aheadMs: message.systemMs - systemMs() }),
-      // A pod that has only stalled may not repeat its facts for seconds.
-      outlives: (pod) => parts.mesh.bootOf(pod) !== '',
       repeatMs: INTERVAL_MS.most,
     });
   }

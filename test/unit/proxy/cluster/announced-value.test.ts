@@ -66,7 +66,7 @@ test('no value of a dead pod or of a former process ever counts', () => {
 test('whatever was lost, the receiver has the value as soon as the stream works, without a repeat', () => {
   fc.assert(
     fc.property(history, (steps) => {
-      const pods = play(twoPods({ validMs: Infinity }), ...steps.filter((step) => step !== 'loseSender'));
+      const pods = play(twoPods({ validMs: Infinity }), ...steps);
       pods.sender.value.update();
       pods.heal();
       expect(heard(pods)).toBe(pods.sender.own.calls);
@@ -77,7 +77,7 @@ test('whatever was lost, the receiver has the value as soon as the stream works,
 test('after any history, the receiver gets the value within a repeat and keeps it, and a blank one is not repeated', () => {
   fc.assert(
     fc.property(history, (steps) => {
-      const pods = play(twoPods(), ...steps);
+      const pods = play(twoPods({ outlives: () => false }), ...steps);
       const { calls } = pods.sender.own;
       pods.sender.value.update();
       pods.heal();
@@ -113,8 +113,11 @@ test('a value outlives its pod only for as long as its kind says', () => {
   expect(heard(pods)).toBe(0);
 });
 
-test('a value does not come back with a pod that was taken for dead', () => {
-  expect(heard(play(twoPods({ validMs: Infinity }), 2, 'deliver', 'cut', 'loseSender', 'revive'))).toBe(0);
+test.each([
+  ['comes back with it', {}, 2],
+  ['stays away if its kind has decided against it', { outlives: () => false }, 0],
+])('the value of a pod that was taken for dead %s', (_what, rules, calls) => {
+  expect(heard(play(twoPods(rules), 2, 'deliver', 'cut', 'loseSender', 'revive'))).toBe(calls);
 });
 
 test.each([
