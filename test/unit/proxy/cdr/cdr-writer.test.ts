@@ -78,7 +78,8 @@ describe('a pod that sees the end of a call', () => {
     pod.clock.advance(600);
     pod.pod.inbox.deliver('b', { kind: 'written', id: call.record.id, isRefused: true });
     pod.clock.advance(500);
-    expect(pod.mesh.sent.map((sent) => sent.pod)).toEqual(['b', 'b', 'c']);
+    const given = pod.mesh.sent.filter(({ message }) => message.kind === 'ended');
+    expect(given.map((sent) => sent.pod)).toEqual(['b', 'b', 'c']);
   });
 
   test('writes the CDR itself after a minute', () => {

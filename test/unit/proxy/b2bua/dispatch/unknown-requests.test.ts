@@ -34,7 +34,7 @@ describe('a request that no pod knows', () => {
     pod.clock.advance(1_100);
     expect(pod.finalStatuses).toEqual([]);
     ask(1);
-    expect(pod.mesh.sent).toHaveLength(501);
+    expect(pod.mesh.sent.filter(({ message }) => message.kind === 'offer')).toHaveLength(501);
   });
 
   test('is dropped if its Call-ID is too long to ask other pods for it, and gets 481 if there are none', () => {

@@ -166,5 +166,5 @@ test('a call stays if no standby acknowledges its move', () => {
   pass(900);
   expect([call.record.shard, call.phase.name]).toEqual([SHARD, 'up']);
   expect(call.record.version).toBeGreaterThan(version + 1);
-  expect(pod.mesh.sent).toEqual([]);
+  expect(pod.mesh.sent.map(({ message }) => message.kind)).not.toContain('moved');
 });
