@@ -36,13 +36,13 @@ export interface ValueRules<Message, Value> {
    */
   readonly outlives?: (pod: string, value: Value) => boolean;
   readonly repeatMs?: number;
-  /** How long a value counts without a repeat; by default until a silent pod would count as dead. */
+  /** How long a value counts without a repeat; by default until the next one is late by `suspectAfter` and a second. */
   readonly validMs?: number;
 }
 
 /**
  * A value that each pod announces about itself. A pod sends its value when it changes, and whenever another pod may have missed it. The
- * value of another pod counts while the process that has sent it lives, and repeats it.
+ * value of another pod counts while the process that has sent it lives.
  *
  * A value is also repeated, and lapses without that. Pods of 0.9 rely on the repeats: they forget `status` after 2.5 s, `limitedCalls` and
  * `servers` 2 s after `suspectAfter`, `facts` after 30 s, `addresses` after 60 s, and the others after 5 s or when they take the sender for dead.

@@ -49,9 +49,8 @@ export class KeyAnnouncements {
 
   /** Where the living remote pods have a key. */
   placesOf(key: string): KeyPlace[] {
-    return [...this.#heard].flatMap(
-      ([pod, byKey]) => (this.#parts.mesh.isAlive(pod) && byKey.get(key)) || [],
-    );
+    const { mesh } = this.#parts;
+    return [...this.#heard].flatMap(([pod, byKey]) => (mesh.isAlive(pod) ? (byKey.get(key) ?? []) : []));
   }
 
   /** Where this pod has calls with the keys, as far as another pod can use those servers. */

@@ -9,7 +9,14 @@ export const RECEIVER = 'c';
 
 /** What may happen between two pods. Each of them may take the other for dead, and the other need not notice that. */
 export const mishap = fc.constantFrom(
-  ...(['deliver', 'wait', 'cut', 'connect', 'restart', 'loseSender', 'loseReceiver', 'revive'] as const),
+  'deliver',
+  'wait',
+  'cut',
+  'connect',
+  'restart',
+  'loseSender',
+  'loseReceiver',
+  'revive',
 );
 
 /** A sender and a receiver, each with a service, and the stream between them. */
