@@ -50,12 +50,16 @@ export function agreedCodec(caller: AudioStream, callee: AudioStream): string {
 
 /** The codecs of a stream with their payload types, the preferred one first. */
 export function codecsOf(stream: string): { name: string; type: string }[] {
-  const named = new Map<string, string>();
-  for (let map = RTPMAP.exec(stream); map; map = RTPMAP.exec(stream)) named.set(map[1] ?? '', map[2] ?? '');
   const codecs: { name: string; type: string }[] = [];
-  for (const format of FORMATS.exec(stream)?.[1]?.trim().split(' ') ?? []) {
-    const name = named.get(format) ?? STATIC_TYPES.get(format) ?? format;
-    if (name !== '' && !NO_CODEC.test(name)) codecs.push({ name, type: format });
-  }
+  for (const [type, name] of encodingsOf(stream)) if (!NO_CODEC.test(name)) codecs.push({ name, type });
   return codecs;
+}
+
+/** The names and clock rates of all formats of a stream by payload type, the preferred one first. */
+export function encodingsOf(stream: string): Map<string, string> {
+  const [named, encodings] = [new Map<string, string>(), new Map<string, string>()];
+  for (let map = RTPMAP.exec(stream); map; map = RTPMAP.exec(stream)) named.set(map[1] ?? '', map[2] ?? '');
+  for (const format of FORMATS.exec(stream)?.[1]?.trim().split(' ') ?? [])
+    if (format !== '') encodings.set(format, named.get(format) ?? STATIC_TYPES.get(format) ?? format);
+  return encodings;
 }

@@ -1,5 +1,5 @@
 export { flat } from '../common/flat.ts';
-export { agreedCodec, audioStreamOf, codecsOf } from './audio-stream.ts';
+export { agreedCodec, audioStreamOf, codecsOf, encodingsOf } from './audio-stream.ts';
 export { buildRequest, buildResponse, type Body, type RequestParts, type ResponseParts } from './build.ts';
 export { callIdIn } from './call-id.ts';
 export { cseqMethodIn, parseCSeq, type CSeq } from './cseq.ts';
@@ -48,6 +48,7 @@ export {
   dynamicTypesOf,
   formatsOf,
   withAudioFormats,
+  withFormatsOf,
   withoutTypes,
 } from './payload-types.ts';
 export { buildAck } from './transaction/ack.ts';

@@ -1,3 +1,4 @@
+import { encodingsOf } from './audio-stream.ts';
 import { parseStreams } from './media-streams.ts';
 
 /** Payload types from 35 on have no fixed meaning (RFC 3551 §6). Browsers use 35 to 95 as dynamic types, too. */
@@ -52,6 +53,27 @@ export function withAudioFormats(sdp: string, formats: string): string {
     [start, ...own, ...formatsOf(added)].join(' '),
   );
   return sdp.replace(stream, () => [`${lines.trimEnd()}\r\n`, ...attributesIn(added)].join(''));
+}
+
+/** Gives the audio of a description those formats of `original` back that it lacks and that are `wanted`, in their former order. */
+export function withFormatsOf(
+  sdp: string,
+  original: string,
+  isWanted: (encoding: string) => boolean,
+): string {
+  const [stream, former] = [audioIn(sdp), audioIn(original)];
+  if (stream === undefined || former === undefined) return sdp;
+  const own = formatsOf(stream);
+  const all = [...encodingsOf(former)].flatMap(([type, encoding]) =>
+    own.includes(type) || isWanted(encoding) ? type : [],
+  );
+  if (all.every((type) => own.includes(type))) return sdp;
+  const others = formatsOf(former).filter((type) => own.includes(type) || !all.includes(type));
+  const lines = stream.replace(MEDIA_LINE, (_line, start: string) =>
+    [start, ...new Set([...all, ...own])].join(' '),
+  );
+  const attributes = attributesIn(withoutTypes(former, new Set(others)));
+  return sdp.replace(stream, () => [`${lines.trimEnd()}\r\n`, ...attributes].join(''));
 }
 
 function audioIn(sdp: string): string | undefined {

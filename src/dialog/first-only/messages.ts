@@ -2,7 +2,6 @@
 // endpoint sees the pod's support for them.
 
 import {
-  audioStreamOf,
   H,
   MessageEdit,
   parseMessage,
@@ -14,7 +13,7 @@ import {
 import { type DialogRecord, type Leg, type LegIndex, otherLeg } from '../record/record.ts';
 import { mayNegotiate } from '../sdp/description-role.ts';
 import { hasAgent } from './agent-legs.ts';
-import { directionIn, withDirection, withOnlyCodec, withStreamsOf } from './streams.ts';
+import { directionIn, withDirection, withStreamsOf } from './streams.ts';
 
 /** The methods that the pod answers in an agent's place. */
 export const ANSWERED_METHODS: readonly string[] = ['OPTIONS', 'PRACK', 'UPDATE', 'INFO'];
@@ -56,15 +55,12 @@ function forAgent(leg: Leg, given: SipMessage): string {
   return edit.toString();
 }
 
-/**
- * A description without the other endpoint's hold, whose end the agent would never learn. An answer has only one codec,
- * so that the pod knows which one the agent sends.
- */
+/** A description without the other endpoint's hold, whose end the agent would never learn. */
 function shownTo({ sdpOriginal }: Leg, sdp: string, { isRequest }: SipMessage): string {
   const { receives, sends } = directionIn(sdpOriginal);
   const mirrored = withDirection(sdp, { sends: receives, receives: sends });
   if (isRequest || sdpOriginal === '' || sdp === '') return mirrored;
-  return withOnlyCodec(withStreamsOf(mirrored, sdpOriginal), audioStreamOf(sdp).codecs[0] ?? '');
+  return withStreamsOf(mirrored, sdpOriginal);
 }
 
 function forOtherEndpoint({ state }: DialogRecord, agent: Leg, message: SipMessage): string {

@@ -1,18 +1,21 @@
 // Adapts the descriptions of a call with an agent on their way through the media relay. The relay keeps the agent's
 // session as it is, and the other endpoint gets what an agent that takes every offer would have written.
+//
+// The relay is told of each side exactly the formats which that side has named and been given, under its own payload
+// types. It converts between the two lists, so no format may be added to or removed from a description behind its back.
 
 import { agreedCodec, asAnswer, asOffer, audioStreamOf, codecsOf, parseStreams } from '../../sip/index.ts';
 import { otherLeg, type DialogRecord, type LegIndex } from '../record/record.ts';
 import type { DescriptionRole } from '../sdp/description-role.ts';
+import { hasAgent } from './agent-legs.ts';
 import { isAssumed } from './assumed-offer.ts';
 import { withoutPreconditions, withPreconditionsOf } from './preconditions.ts';
 import {
   audioOf,
   directionIn,
   withDirection,
-  withEventsOf,
-  withOnlyCodec,
-  withoutUnofferedEvents,
+  withOnlyCodecs,
+  withSendingTypes,
   withStreamsOf,
   withSuitesOf,
 } from './streams.ts';
@@ -49,9 +52,10 @@ export function adaptDescription(record: DialogRecord, given: Given, relayedOffe
   const other = record.legs[otherLeg(from)];
   const offer = given.offer ?? other.sdpOriginal;
   if (role === 'offer') return offerOfAgent(withLaterStreams(own, other.sdpSent), other.sdpSent);
-  const answer = answerOfAgent(withSuitesOf(own, relayedOffer), offer);
+  const complete = withSendingTypes(own, record.legs[from].sdpSent, offer);
+  const answer = answerOfAgent(withSuitesOf(complete, relayedOffer), offer);
   if (!isAssumed(offer)) return answer;
-  const late = offerOfAgent(asOffer(withOnlyCodec(own, audioStreamOf(own).codecs[0] ?? '')), offer);
+  const late = offerOfAgent(asOffer(withOnlyCodecs(own, audioStreamOf(own).codecs.slice(0, 1))), offer);
   return { ...late, steps: [...answer.steps, ...late.steps] };
 }
 
@@ -61,20 +65,36 @@ export function codecOfAgent({ legs }: DialogRecord, leg: LegIndex): string {
   return leg === 0 ? agreedCodec(own, sent) : agreedCodec(sent, own);
 }
 
-/** An agent's description with only the codec and the SRTP suite that it uses. */
-function sessionOf(record: DialogRecord, leg: LegIndex): string {
-  const { sdpOriginal, sdpSent } = record.legs[leg];
-  return withSuitesOf(withOnlyCodec(sdpOriginal, codecOfAgent(record, leg)), sdpSent);
+/**
+ * The leg whose description in force is to be the offer when the relay gets a session again. The relay keeps all formats
+ * of an answer, but of an offer only those that it sends, so the side that may send more codecs has to answer.
+ */
+export function narrowerLeg(record: DialogRecord): LegIndex {
+  const countOf = (leg: LegIndex): number => audioStreamOf(sessionOf(record, leg)).codecs.length;
+  return hasAgent(record) && countOf(1) < countOf(0) ? 1 : 0;
 }
 
-/** The relay is told that the other endpoint always sends and has DTMF, or it would play the agent neither silence nor keys. */
+/** Whether an answer from leg `from` has made the relay forget a codec that the agent may still send. */
+export function narrowsAgent(record: DialogRecord, from: LegIndex): boolean {
+  const agent = otherLeg(from);
+  if (!record.legs[agent].firstOnly || record.state !== 'confirmed') return false;
+  return audioStreamOf(sessionOf(record, agent)).codecs.length > 1;
+}
+
+/** An endpoint's description with only the codecs and the SRTP suite that it has been given too. */
+function sessionOf(record: DialogRecord, leg: LegIndex): string {
+  const { sdpOriginal, sdpSent } = record.legs[leg];
+  return withSuitesOf(withOnlyCodecs(sdpOriginal, audioStreamOf(sdpSent).codecs), sdpSent);
+}
+
+/** The relay is told that the other endpoint always sends, since the agent is never told of a hold. */
 function ofOtherEndpoint(record: DialogRecord, { from, offer, role, sdp }: Given): Adapted {
   const { sdpOriginal } = record.legs[otherLeg(from)];
   const direction = directionIn(sdp);
-  const given = withDirection(withEventsOf(withoutPreconditions(sdp), offer ?? sdpOriginal), {
-    ...direction,
-    sends: true,
-  });
+  const own = withoutPreconditions(sdp);
+  const complete =
+    role === 'answer' ? withSendingTypes(own, record.legs[from].sdpSent, offer ?? sdpOriginal) : own;
+  const given = withDirection(complete, { ...direction, sends: true });
   const transcodes =
     role === 'offer' ? lackingIn(sdp, [codecOfAgent(record, otherLeg(from))], sdpOriginal) : [];
   const masks = transcodes.length > 0 ? audioStreamOf(sdp).codecs.map(nameOf) : [];
@@ -97,7 +117,7 @@ function answerOfAgent(sdp: string, offer: string): Adapted {
   return {
     steps: [{ role: 'answer', sdp: given, transcodes: [] }],
     finish: (relayed) =>
-      withDirection(withPreconditionsOf(withSuitesOf(withoutUnofferedEvents(relayed, offer), offer), offer), {
+      withDirection(withPreconditionsOf(withSuitesOf(relayed, offer), offer), {
         sends,
         receives: own.receives && offered.sends,
       }),

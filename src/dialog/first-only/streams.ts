@@ -4,9 +4,7 @@ import {
   codecsOf,
   directionOf,
   dynamicTypesOf,
-  formatsOf,
   parseStreams,
-  withAudioFormats,
   withoutTypes,
   type MediaStream,
 } from '../../sip/index.ts';
@@ -66,41 +64,34 @@ export function typeOf(sdp: string, codec: string): string | undefined {
     ?.type;
 }
 
-/** A description without any other codec; unchanged if it lacks this one. */
-export function withOnlyCodec(sdp: string, codec: string): string {
-  const [audio, kept] = [audioOf(sdp)?.text, typeOf(sdp, codec)];
-  if (audio === undefined || kept === undefined) return sdp;
-  const others = codecsOf(audio).flatMap(({ type }) => (type === kept ? [] : type));
-  return sdp.replace(audio, () => withoutTypes(audio, new Set(others)));
-}
-
-/** A description that has DTMF under the same payload type as `model`, unless that number is taken. */
-export function withEventsOf(sdp: string, model: string): string {
+/** A description without any other codecs; unchanged if it has none of these. */
+export function withOnlyCodecs(sdp: string, codecs: readonly string[]): string {
   const audio = audioOf(sdp)?.text ?? '';
-  const [own, wanted] = [eventTypeIn(audio), eventTypeIn(audioOf(model)?.text ?? '')];
-  if (wanted === undefined || formatsOf(audio).includes(wanted)) return sdp;
-  if (own === undefined)
-    return withAudioFormats(
-      sdp,
-      `m=audio 9 RTP/AVP ${wanted}\r\na=rtpmap:${wanted} telephone-event/8000\r\n`,
-    );
-  const uses = new RegExp(
-    String.raw`(?<=^m=\S+ +\S+ +\S+(?: +\d+){0,128} |^a=(?:rtpmap|fmtp):)${own}\b`,
-    'gm',
+  const wanted = codecs.map((codec) => codec.toLowerCase());
+  const all = codecsOf(audio);
+  const others = all.flatMap(({ name, type }) => (wanted.includes(name.toLowerCase()) ? [] : type));
+  return others.length === all.length ? sdp : sdp.replace(audio, () => withoutTypes(audio, new Set(others)));
+}
+
+/**
+ * An answer that also lists the payload types under which its author was `told` to send, where those differ from its own
+ * (RFC 3264 §6.1). A type that `offer` has too passes the relay unlisted. If it were listed, the relay would send it back.
+ */
+export function withSendingTypes(answer: string, told: string, offer: string): string {
+  const [own, offered] = [typesIn(answer), typesIn(offer)];
+  const added = [...typesIn(told)].filter(
+    ([type, encoding]) =>
+      !own.has(type) && [...own.values()].includes(encoding) && offered.get(type) !== encoding,
   );
-  return sdp.replace(audio, () => audio.replace(uses, wanted));
-}
-
-/** An answer without DTMF if its offer has none. */
-export function withoutUnofferedEvents(answer: string, offer: string): string {
+  if (added.length === 0) return answer;
   const audio = audioOf(answer)?.text ?? '';
-  const type = eventTypeIn(audio);
-  if (type === undefined || eventTypeIn(audioOf(offer)?.text ?? '') !== undefined) return answer;
-  return answer.replace(audio, () => withoutTypes(audio, new Set([type])));
+  const types = added.map(([type]) => type).join(' ');
+  const lines = added.map(([type, encoding]) => `a=rtpmap:${type} ${encoding}\r\n`).join('');
+  return answer.replace(audio, () => `${audio.trimEnd().replace(/^m=.*/, `$& ${types}`)}\r\n${lines}`);
 }
 
-function eventTypeIn(audio: string): string | undefined {
-  return [...dynamicTypesOf(audio)].find(([, encoding]) => encoding === 'telephone-event/8000')?.[0];
+function typesIn(sdp: string): Map<string, string> {
+  return dynamicTypesOf(audioOf(sdp)?.text ?? '');
 }
 
 /** Keeps the SRTP keys whose suites `model` has, and gives them its tags (RFC 4568 §5.1.2); unchanged if there are none. */

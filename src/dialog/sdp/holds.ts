@@ -1,4 +1,12 @@
-import { directionOf, nextDescription, withDirectionsOf, withoutHold } from '../../sip/index.ts';
+import {
+  agreedCodec,
+  audioStreamOf,
+  directionOf,
+  nextDescription,
+  parseStreams,
+  withDirectionsOf,
+  withoutHold,
+} from '../../sip/index.ts';
 import type { DialogRecord, EditableRecord, Leg, LegIndex } from '../record/record.ts';
 
 const HOLDS = ['callerHolds', 'calleeHolds'] as const;
@@ -22,6 +30,23 @@ export function asWantedBy(record: DialogRecord, leg: LegIndex, sdp: string): st
  */
 export function untranslated({ sdpReceived }: Leg, sdp: string): string {
   return nextDescription(withDirectionsOf(sdpReceived || sdp, sdp), sdpReceived);
+}
+
+/** Whether the session in force is no answer to an endpoint's offer, which therefore needs a relay (RFC 3264 §6). */
+export function changesStreams({ sdpOriginal, sdpSent }: Leg, offer: string): boolean {
+  if (sdpOriginal === '' || sdpSent === '') return false;
+  return (
+    shapeOf(offer) !== shapeOf(sdpOriginal) ||
+    agreedCodec(audioStreamOf(offer), audioStreamOf(sdpSent)) === ''
+  );
+}
+
+function shapeOf(sdp: string): string {
+  return parseStreams(sdp)
+    .streams.map(({ port, protocol, text }) =>
+      port === 0 ? '' : `${text.slice(0, text.indexOf(' '))} ${protocol}`,
+    )
+    .join();
 }
 
 /**

@@ -4,10 +4,12 @@
 
 import { sortedBy } from '../../common/order.ts';
 import { assumedOffer, isAssumed } from '../../dialog/first-only/assumed-offer.ts';
+import { narrowerLeg, narrowsAgent } from '../../dialog/first-only/relayed-descriptions.ts';
+import { makesOffer } from '../../dialog/messages/in-dialog-check.ts';
 import type { LegStart } from '../../dialog/record/call-start.ts';
 import { descriptionFor, fittedTo } from '../../dialog/sdp/continued-session.ts';
 import { descriptionRole, mayNegotiate } from '../../dialog/sdp/description-role.ts';
-import { untranslated } from '../../dialog/sdp/holds.ts';
+import { changesStreams, untranslated } from '../../dialog/sdp/holds.ts';
 import {
   otherLeg,
   type DialogRecord,
@@ -52,6 +54,11 @@ export interface RelayedMedia {
 
 /** Gets the relay and its measurements at the end of a session; undefined if the call had no relay. */
 export type Measured = (media: RelayedMedia | undefined) => void;
+
+type Translated = (message: SipMessage, flaw?: string) => void;
+
+/** Why an offer is refused that only a relay could carry out. */
+export const NO_RELAY = 'it changes the streams, and no media relay works';
 
 /** An offer that is not answered yet. */
 interface Offer {
@@ -194,21 +201,26 @@ export class MediaSessions {
     });
   }
 
-  /** Calls `use` with a message from the endpoint of leg `from` as the other endpoint gets it; later messages of the call wait. */
-  translate(call: MediaCall, from: LegIndex, message: SipMessage, use: (message: SipMessage) => void): void {
+  /**
+   * Calls `use` with a message from the endpoint of leg `from` as the other endpoint gets it; later messages of the call wait.
+   * For an offer that changes the streams while no relay works, `use` gets the reason to refuse it, too.
+   */
+  translate(call: MediaCall, from: LegIndex, message: SipMessage, use: Translated): void {
     const { record } = call;
     const sdp = record.continuedSession ? streamsIn(message) : '';
     if (sdp === '') {
       this.#relay(call, from, message, use);
       return;
     }
-    this.#relay(call, from, withDescription(message, fitted(record, from, sdp)), (relayed) => {
-      use(withDescription(relayed, descriptionFor(record, otherLeg(from), sdpOf(relayed))));
+    this.#relay(call, from, withDescription(message, fitted(record, from, sdp)), (relayed, flaw) => {
+      if (flaw === undefined)
+        use(withDescription(relayed, descriptionFor(record, otherLeg(from), sdpOf(relayed))));
+      else use(message, flaw);
     });
   }
 
   /** Has the call's relay, if it has one, translate the description in a message. */
-  #relay(call: MediaCall, from: LegIndex, message: SipMessage, use: (message: SipMessage) => void): void {
+  #relay(call: MediaCall, from: LegIndex, message: SipMessage, use: Translated): void {
     const { outbox, record } = call;
     const original = record.media ? streamsIn(message) : '';
     if (!record.media || original === '') {
@@ -231,6 +243,11 @@ export class MediaSessions {
     const description = { from, role, sdp: original, offer: open?.original };
     this.#attempts.ask(call, this.#attemptsFor(call, description), ({ relay, sdps }) => {
       const sdp = sdps.at(-1);
+      if (sdp === undefined && message.isRequest && makesOffer(message) && changesStreams(leg, original)) {
+        this.noteLost(call);
+        use(message, NO_RELAY);
+        return;
+      }
       this.#note(call, description, message);
       // No endpoint gets the relay's version of a repeated offer, so new ports in it mean that the session is lost.
       if (sdps.length > 1 && movesPorts(sdps[0], record.legs[otherLeg(from)].sdpReceived))
@@ -242,6 +259,7 @@ export class MediaSessions {
       }
       const passed = sdp === undefined ? untranslated(leg, original) : nextDescription(sdp, leg.sdpReceived);
       use(withDescription(message, passed));
+      if (role === 'answer' && !open && narrowsAgent(record, from)) this.restore(call);
     });
   }
 
@@ -323,9 +341,11 @@ export class MediaSessions {
         this.restore(call);
       });
     } else if (this.#parts.relays.isUsable(media.target, relayOf(media))) {
-      const attempt = { relay: relayOf(media), descriptions: exchangeOf(record), isNew: false };
-      this.#attempts.ask(call, [attempt], ({ sdps }) => {
-        const isMoved = legs.some(({ sdpReceived }, index) => movesPorts(sdps[index], sdpReceived));
+      const descriptions = exchangeOf(record, narrowerLeg(record));
+      this.#attempts.ask(call, [{ relay: relayOf(media), descriptions, isNew: false }], ({ sdps }) => {
+        const isMoved = descriptions.some(({ from }, index) =>
+          movesPorts(sdps[index], legs[from].sdpReceived),
+        );
         if (sdps.length === 0 || isMoved) this.noteLost(call);
       });
     }
@@ -469,10 +489,10 @@ function isVoidWithout(offer: Offer, request: SipMessage): boolean {
   return offer.request === undefined ? request.method === 'INVITE' : offer.request === nameOf(request);
 }
 
-/** The descriptions in force as an offer of the caller and its answer. */
-function exchangeOf({ legs: [caller, callee] }: DialogRecord): Description[] {
+/** The descriptions in force as an offer of leg `from` and its answer. */
+function exchangeOf({ legs }: DialogRecord, from: LegIndex = 0): Description[] {
   return [
-    { from: 0, role: 'offer', sdp: caller.sdpOriginal },
-    { from: 1, role: 'answer', sdp: callee.sdpOriginal },
+    { from, role: 'offer', sdp: legs[from].sdpOriginal },
+    { from: otherLeg(from), role: 'answer', sdp: legs[otherLeg(from)].sdpOriginal },
   ];
 }

@@ -291,6 +291,7 @@ export class SessionCommands {
         interface: name,
         media: kind,
         needsEvents: needsEvents || firstOnly !== undefined,
+        playsKeys: needsEvents || (firstOnly?.keys.length ?? 0) > 0,
         isFirstOnly: firstOnly !== undefined,
         sdp,
         sdpSent,

@@ -9,8 +9,9 @@ import {
   presentSession,
 } from '../../../dialog/first-only/later-offers.ts';
 import { awaitsPrecondition, NO_PRECONDITION } from '../../../dialog/first-only/preconditions.ts';
+import { narrowsAgent } from '../../../dialog/first-only/relayed-descriptions.ts';
 import { otherLeg, type LegIndex } from '../../../dialog/record/record.ts';
-import { untranslated } from '../../../dialog/sdp/holds.ts';
+import { changesStreams, untranslated } from '../../../dialog/sdp/holds.ts';
 import { buildResponse, directionOf, sdpOf, type HeaderLine } from '../../../sip/index.ts';
 import type { Runtime } from '../../base/runtime.ts';
 import type { Call } from '../../calls/call.ts';
@@ -18,7 +19,7 @@ import type { CallWriter } from '../../calls/call-writer.ts';
 import type { LegService, LegTransaction } from '../../calls/leg-service.ts';
 import { noteResult } from '../../calls/liveness/call-signs.ts';
 import type { Description } from '../../media/engines/relay-engine.ts';
-import { movesPorts, type MediaSessions } from '../../media/media-sessions.ts';
+import { movesPorts, NO_RELAY, type MediaSessions } from '../../media/media-sessions.ts';
 import type { Listeners } from '../../transport/listeners.ts';
 
 export interface AgentOffersParts {
@@ -79,6 +80,7 @@ export class AgentOffers {
       writer.edit(call, (record) => {
         noteAnswer(record, { from, original, relayed });
       });
+      if (narrowsAgent(call.record, from)) media.restore(call);
     });
   }
 
@@ -107,6 +109,8 @@ export class AgentOffers {
       if (answer !== undefined && !connectsCodecs(call.record, offer, answer)) {
         this.#refuse(received, 488, 'the media relay cannot connect its codecs with that of the server');
         media.restore(call);
+      } else if (answer === undefined && changesStreams(legs[from], original)) {
+        this.#refuse(received, 488, NO_RELAY);
       } else if (!call.may('answerOffer')) {
         this.#refuse(received, 491, 'the call has left this pod');
       } else {

@@ -32,6 +32,8 @@ export class AgentSounds {
   readonly #parts: AgentSoundsParts;
   /** The calls whose keys are being played. */
   readonly #playing = new WeakSet<Call>();
+  /** The description of the relay's session that was last made ready for keys. A call without keys is spared that work. */
+  readonly #prepared = new WeakMap<Call, string>();
 
   constructor(parts: AgentSoundsParts) {
     this.#parts = parts;
@@ -54,6 +56,12 @@ export class AgentSounds {
     const { media, runtime, writer } = this.#parts;
     const [key] = keysFor(call, to);
     if (!key || this.#playing.has(call) || !call.may('play')) return;
+    const { sdpOriginal, sdpSent } = call.record.legs[to];
+    if (call.relayedOffer || sdpOriginal === '') return;
+    // A session that is given to the relay while keys wait becomes ready for them with the next packet.
+    const isReady = this.#prepared.get(call) === sdpSent;
+    if (!isReady) media.restore(call);
+    this.#prepared.set(call, sdpSent);
     const goOn = (isPlayed: boolean): void => {
       this.#playing.delete(call);
       const [first, ...keys] = keysFor(call, to);
@@ -62,9 +70,15 @@ export class AgentSounds {
       this.playKeys(call, to, !isPlayed);
     };
     this.#playing.add(call);
-    media.commands.play(call.record, { from: otherLeg(to), key, mayWait: !isRetry }, (isPlayed) => {
-      if (isPlayed) goOn(true);
-      else runtime.wheel.set(RETRY_MS, goOn, false);
+    call.outbox.add(() => {
+      media.commands.play(
+        call.record,
+        { from: otherLeg(to), key, mayWait: isReady && !isRetry },
+        (isPlayed) => {
+          if (isPlayed) goOn(true);
+          else runtime.wheel.set(RETRY_MS, goOn, false);
+        },
+      );
     });
   }
 

@@ -147,7 +147,16 @@ export class InDialogRequests {
       responder.respond(server, 503);
       return;
     }
-    media.translate(call, from, request, (translated) => {
+    media.translate(call, from, request, (translated, flaw) => {
+      if (flaw !== undefined) {
+        this.#runtime.decisions.aboutCall(
+          call.record,
+          'failed',
+          `refuses the offer in ${request.method}: ${flaw}`,
+        );
+        responder.respond(server, 488);
+        return;
+      }
       const start = (referTo?: string): void => {
         newExchange({
           call,

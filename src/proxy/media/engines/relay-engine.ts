@@ -42,6 +42,8 @@ export interface RelaySide {
   readonly flags?: readonly string[] | undefined;
   /** It gets keys that come by INFO in RTP. */
   readonly needsEvents?: boolean;
+  /** The relay has to be ready for such keys now. */
+  readonly playsKeys?: boolean;
   /** It takes no further offer, so it needs the relay's address even while the other endpoint has named none. */
   readonly isFirstOnly?: boolean;
 }

@@ -51,7 +51,7 @@ function forOwnOffer(flags: readonly string[]): string[] {
  * Whether the flags leave a codec in. `codec` has its clock rate, as in PCMA/8000; a flag may omit that, or add the
  * channels.
  */
-function isLeft(codec: string, flags: readonly string[]): boolean {
+export function isLeft(codec: string, flags: readonly string[]): boolean {
   const names = (kind: RegExp): string[] =>
     flags.filter((flag) => kind.test(flag)).map((flag) => `${flag.replace(kind, '').toLowerCase()}/`);
   const own = `${codec.toLowerCase()}/`;

@@ -5,6 +5,9 @@ import type { RelayChannel } from './relay-channel.ts';
 import { TAGS, type RelaySession, type RelaySounds, type Sound } from './relay-engine.ts';
 import { RINGING_TONE, SHORT_SILENCE } from './ringing-tone.ts';
 
+/** The level of a key, in dB below 0 dBm0. Without one, rtpengine sends the lowest level, which receivers reject (RFC 4733 §2.3.4). */
+const KEY_VOLUME = 8;
+
 /** Has rtpengine play keys and tones. */
 export class RtpengineSounds implements RelaySounds {
   readonly #channel: RelayChannel;
@@ -31,6 +34,7 @@ export class RtpengineSounds implements RelaySounds {
       'from-tag': TAGS[from],
       code: key.event,
       duration: key.durationMs,
+      volume: KEY_VOLUME,
     };
     this.#channel.ask(relay, NG, command, (reply) => {
       settled(reply?.result === 'ok');

@@ -15,6 +15,7 @@ import {
   type RelaySounds,
 } from './relay-engine.ts';
 import { forRelay, withoutAddresses } from './rtpengine-description.ts';
+import { admittingFlags, eventFlags, sparingCodec, withDroppedCodecs } from './rtpengine-events.ts';
 import { configuredFlags } from './rtpengine-flags.ts';
 import { keptKeys } from './rtpengine-keys.ts';
 import { profileArguments } from './rtpengine-profiles.ts';
@@ -32,8 +33,6 @@ const LEARNING = 'endpoint-learning-heuristic';
 const NO_LEARNING = 'endpoint-learning-off';
 /** Keeps the relay's ports when an endpoint names another address. By default, the relay opens other ports. */
 const SAME_PORTS = 'port-latching';
-/** Lets the relay play DTMF keys. It then also sends each stream with an SSRC of its own. */
-const INJECTING = 'inject-DTMF';
 /** The result with which a full relay answers an offer that lists this result in `supports`. */
 const LOAD_LIMIT = 'load limit';
 /** Stands for the interface without a name, or else for the first one. */
@@ -77,7 +76,14 @@ export class Rtpengine implements RelayEngine {
     const sendFrom = (index: number, translated: string): void => {
       const command = commands[index];
       if (!command) {
-        settled(flat(translated));
+        settled(
+          flat(
+            withDroppedCodecs(session, description, {
+              flags: codecChoice(session, description),
+              relayed: translated,
+            }),
+          ),
+        );
         return;
       }
       this.#channel.ask(session.relay, NG, command, (reply, wasWorking) => {
@@ -120,9 +126,12 @@ function stepsFor(session: RelaySession, description: Description): Steps {
     return reopeningSteps({ ...session, isContinued: true }, description, reopening);
   const keys =
     session.isContinued || keepsKeys ? keptKeys(sdp, session.sides[otherLeg(from)], keepsKeys) : undefined;
-  const translating = commandFor(session, keys ? { ...description, sdp: keys.shown } : description);
-  const commands = [translating];
-  if (keys) commands.push(commandFor(session, { from, role: 'answer', sdp: keys.real }));
+  const shown = keys ? { ...description, sdp: keys.shown } : description;
+  const [admitting, translating] = [admittingFlags(session, shown), commandFor(session, shown)];
+  const commands =
+    admitting.length > 0 ? [commandFor(session, shown, admitting), translating] : [translating];
+  if (keys)
+    commands.push(commandFor(session, { from, role: 'answer', sdp: keys.real, offer: description.offer }));
   return { commands, translating };
 }
 
@@ -154,26 +163,24 @@ function deletionOf(id: string, leg: LegIndex, delaySeconds = 0): NgCommand {
   return { command: 'delete', 'call-id': id, 'from-tag': TAGS[leg], 'delete-delay': delaySeconds };
 }
 
-/** The flags for DTMF. An endpoint that sends DTMF by INFO may not offer telephone-event, so the relay adds it. */
-function keyFlags({ sides }: RelaySession, { from, restartsStreams, role, sdp }: Description): string[] {
-  if (sides[0].needsEvents !== true && sides[1].needsEvents !== true)
-    return restartsStreams ? [INJECTING] : [];
-  const lacksEvents =
-    role === 'offer' && sides[otherLeg(from)].needsEvents === true && !/telephone-event/i.test(sdp);
-  return lacksEvents ? [INJECTING, 'codec-transcode-telephone-event'] : [INJECTING];
-}
-
-function codecFlags({ masks = [], transcodes = [] }: Description): string[] {
+/** The flags of the config and of the pod that choose the codecs of a description. */
+function codecChoice(session: RelaySession, description: Description): string[] {
+  const { masks = [], transcodes = [] } = description;
   return [
+    ...configuredFlags(session, description),
     ...masks.map((codec) => `codec-mask-${codec}`),
     ...transcodes.map((codec) => `codec-transcode-${codec}`),
   ];
 }
 
-function commandFor(session: RelaySession, description: Description): NgCommand {
-  const { from, role, sdp } = description;
+function commandFor(session: RelaySession, description: Description, own?: readonly string[]): NgCommand {
+  const { from, role } = description;
   const { id, isContinued, sides } = session;
-  const flags = [...configuredFlags(session, description), ...codecFlags(description)];
+  const sdp = sparingCodec(session, description);
+  const flags = [
+    ...(own ?? eventFlags(session, { ...description, sdp })),
+    ...codecChoice(session, description),
+  ];
   const to = otherLeg(from);
   const { external, media } = sides[to];
   return {
@@ -184,7 +191,7 @@ function commandFor(session: RelaySession, description: Description): NgCommand 
     ICE: media === 'WebRTC' ? 'force' : 'remove',
     replace: sides[to].isFirstOnly === true ? ['origin', 'zero-address'] : ['origin'],
     ...(external !== undefined && { 'media-address': external }),
-    flags: [LEARNING, ...(isContinued ? [SAME_PORTS] : []), ...keyFlags(session, description), ...flags],
+    flags: [LEARNING, ...(isContinued ? [SAME_PORTS] : []), ...flags],
     sdp: forRelay(sides[from].media, sdp),
   };
 }
