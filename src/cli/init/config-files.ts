@@ -6,6 +6,7 @@ import { SIP_PORT } from '../../common/transport.ts';
 import { HTTP_PORT, MESH_PORT } from '../../schema/resources/pod-ports.ts';
 import { formatTarget } from '../../schema/routing/target-address.ts';
 import { LOCAL_CONFIG } from '../pods/find-pods.ts';
+import { hasTwoSides } from './relay-setup.ts';
 import { INSIDE_PORT, proxiesOf, SECURE_PORT, type Machine, type Setup } from './setup.ts';
 
 const ALL_ADDRESSES = '0.0.0.0';
@@ -62,18 +63,21 @@ function memberOf({ host, isWitness, pod }: Machine): string {
 }
 
 function listenersOf(setup: Setup, hasNames: boolean): Lines {
-  const { balancer, country, floating, machines, servers, trunk, trunkSources } = setup;
+  const { balancer, country, machines, servers, trunk, trunkSources } = setup;
   const [first] = machines;
   const outside = first?.outside === undefined ? OWN_ADDRESS : '$(OUTSIDE_IP)';
   const inside = first?.inside === undefined ? OWN_ADDRESS : '$(INSIDE_IP)';
-  const bindOf = (address: string): string =>
-    address === OWN_ADDRESS && (floating || hasNames) ? ALL_ADDRESSES : address;
+  const bindOf = (name: ListenerName): string => {
+    const address = name === 'inside' ? inside : outside;
+    return address === OWN_ADDRESS && (hasNames || sharedAddressOf(name, setup)) ? ALL_ADDRESSES : address;
+  };
   const listenerOf = (name: ListenerName): Lines => [
     `  - name: ${name}`,
-    `    bind: '${bindOf(name === 'inside' ? inside : outside)}'`,
+    `    bind: '${bindOf(name)}'`,
     `    port: ${LISTENERS[name].port}`,
     `    transports: [${LISTENERS[name].transports}]`,
     country !== undefined && `    dialing: { country: '${country}' }`,
+    mediaInterfaceOf(name, setup),
     contactOf(name, setup),
   ];
   const callers = trunkSources.length > 0 ? trunkSources : trunk.map(({ address }) => address);
@@ -85,14 +89,26 @@ function listenersOf(setup: Setup, hasNames: boolean): Lines {
       `    advertise: { address: '${first?.advertised === undefined ? outside : '$(ADVERTISE_OUTSIDE)'}' } # behind NAT, the public address`,
     listenerOf('inside'),
     `    sources: ${listOf(servers.map(({ address }) => address))}`,
-    bindOf(inside) === ALL_ADDRESSES && `    advertise: { address: '${inside}' }`,
+    bindOf('inside') === ALL_ADDRESSES && `    advertise: { address: '${inside}' }`,
     balancer?.tlsName !== undefined && [listenerOf('secure'), `    sources: ${listOf(callers)}`],
   ];
 }
 
-function contactOf(name: ListenerName, { balancer, floating }: Setup): Lines {
+function mediaInterfaceOf(name: ListenerName, { machines, relays }: Setup): Lines {
+  const isNeeded = hasTwoSides(machines) && relays.some(({ interfaces }) => interfaces);
+  return isNeeded && `    endpoints: { mediaInterface: ${name === 'inside' ? 'private' : 'public'} }`;
+}
+
+/** The address besides its own under which a machine may get the packets for a listener; undefined for none. */
+function sharedAddressOf(name: ListenerName, { floating, innerContact }: Setup): string | undefined {
+  if (innerContact === undefined) return floating?.address;
+  return name === 'inside' ? innerContact : undefined;
+}
+
+function contactOf(name: ListenerName, setup: Setup): Lines {
+  const { balancer, floating } = setup;
   const { port, transports } = LISTENERS[name];
-  const host = floating?.address ?? (name === 'secure' ? balancer?.tlsName : balancer?.[name]);
+  const host = sharedAddressOf(name, setup) ?? (name === 'secure' ? balancer?.tlsName : balancer?.[name]);
   if (host === undefined) return undefined;
   const how = floating ? 'keepalived moves' : 'the balancer leads';
   return [
@@ -123,7 +139,11 @@ function routingOf(setup: Setup): Lines {
     '    probe: {}',
     '    requestHost: Own # whichever name of the proxies the servers dial',
     loginOf(setup),
-    relays.length > 0 && ['  - name: relays', `    addresses: ${listOf(relays)}`, '    mediaRelays: {}'],
+    relays.length > 0 && [
+      '  - name: relays',
+      `    addresses: ${listOf(relays.map(({ control }) => control))}`,
+      '    mediaRelays: {}',
+    ],
     proxiesOf(machines).length === 2 && 'replication: { factor: 1 }',
   ];
 }
@@ -137,14 +157,18 @@ function isNetwork(source: string): boolean {
 }
 
 /** The lines for the login at the carrier. They rewrite the domain in From, by which carriers find the account. */
-function loginOf({ balancer, floating, login, trunk: [first] }: Setup): Lines {
+function loginOf(setup: Setup): Lines {
+  const {
+    login,
+    trunk: [first],
+  } = setup;
   if (!login || !first) return undefined;
   const domain = bracketed(first.address);
   const account = JSON.stringify(login.user.includes('@') ? login.user : `${login.user}@${domain}`);
   return [
     `    credentials: { directory: ${join(dirname(LOCAL_CONFIG), LOGIN_FOLDER)} }`,
     login.registers &&
-      `    register: { address: ${account}, via: outside${(floating ?? balancer) ? ', contact: Listener' : ''} }`,
+      `    register: { address: ${account}, via: outside${contactOf('outside', setup) ? ', contact: Listener' : ''} }`,
     `    rewrite: { from: { domain: '${domain}' } }`,
   ];
 }

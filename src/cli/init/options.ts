@@ -26,7 +26,7 @@ export const INIT_OPTIONS: Readonly<Record<string, OptionSpec>> = {
   relays: {
     value: 'HOST:PORT,...',
     repeats: true,
-    help: 'the control ports of rtpengine, to relay all audio',
+    help: 'the control ports of rtpengine, to relay all audio; its config is written too',
   },
   outside: {
     value: 'IP,...',
@@ -34,13 +34,17 @@ export const INIT_OPTIONS: Readonly<Record<string, OptionSpec>> = {
     help: "each machine's address for the trunk, if it is not that in --machines",
   },
   inside: { value: 'IP,...', repeats: true, help: 'the same for the servers' },
-  public: { value: 'IP,...', repeats: true, help: 'behind NAT, the public address of each machine' },
+  public: {
+    value: 'IP,...',
+    repeats: true,
+    help: 'behind NAT, the public address of each machine, and then of each relay on another machine',
+  },
   floating: { value: 'IP', help: "a free IPv4 address in the machines' subnet, which keepalived moves" },
   interface: { value: 'NAME', default: 'eth0', help: 'the network interface for that address (eth0)' },
   balancer: {
     value: 'IP,IP',
     repeats: true,
-    help: "a machine for HAProxy: its address for the trunk, and that in the machines' subnet",
+    help: "a machine for HAProxy: its address for the trunk, and that in the machines' subnet; with --public, only the private address of your own balancer",
   },
   'balancer-tls': { value: 'HOST', help: 'also take TLS and WSS there, with a certificate for this name' },
   compose: { help: 'also write a file for Docker Compose' },

@@ -1,6 +1,6 @@
 import { isIP, isIPv4 } from 'node:net';
 import { COUNTRIES } from '../../common/countries.ts';
-import { formatHostPort, splitHostPort } from '../../common/host-port.ts';
+import { formatHostPort } from '../../common/host-port.ts';
 import { SIP_PORT } from '../../common/transport.ts';
 import { FileError, readTextFileSync, valueIn } from '../../runtime/text-file.ts';
 import { UsageError } from '../../runtime/usage-error.ts';
@@ -8,6 +8,7 @@ import { VERSION } from '../../runtime/version.ts';
 import { parseJson } from '../../schema/base/parse-json.ts';
 import { longTargetAddress, type TargetAddress } from '../../schema/routing/target-address.ts';
 import type { CommandLine } from '../command-line.ts';
+import { relaysIn, type Relay } from './relay-setup.ts';
 
 /** The port of the listener for the servers. */
 export const INSIDE_PORT = 5070;
@@ -65,9 +66,11 @@ export interface Setup {
   readonly trunkSources: readonly string[];
   readonly login: TrunkLogin | undefined;
   readonly servers: readonly TargetAddress[];
-  readonly relays: readonly string[];
+  readonly relays: readonly Relay[];
   readonly floating: FloatingAddress | undefined;
   readonly balancer: Balancer | undefined;
+  /** Behind NAT, the private address that leads the servers to any proxy: the floating address, or that of a load balancer. */
+  readonly innerContact: string | undefined;
   /** The image of a Compose file; undefined if none is wanted. */
   readonly image: string | undefined;
 }
@@ -78,12 +81,8 @@ export function setupIn(line: CommandLine): Setup {
   if (!/^[a-z][a-z\d-]*$/.test(cluster))
     throw new UsageError('--name must have only a-z, digits and "-", and begin with a letter');
   const machines = machinesIn(line, cluster);
-  const relays = listIn(line, 'relays');
-  const portless = relays.find((each) => splitHostPort(each)?.port === undefined);
-  if (portless !== undefined)
-    throw new UsageError(
-      `"${portless}" has no port: --relays takes the address of listen-ng, such as 10.0.0.31:2223`,
-    );
+  const further = listIn(line, 'public').slice(proxiesOf(machines).length);
+  const relays = relaysIn(listIn(line, 'relays'), { cluster, further, machines });
   const [trunk, servers] = [listIn(line, 'trunk').map(targetIn), listIn(line, 'servers').map(targetIn)];
   const taken = [
     ...machines.map(({ host }) => host),
@@ -99,7 +98,8 @@ export function setupIn(line: CommandLine): Setup {
     servers,
     relays,
     floating: line.has('floating') ? floatingIn(line, machines, taken) : undefined,
-    balancer: balancerIn(line, machines),
+    balancer: line.has('public') ? undefined : balancerIn(line, machines),
+    innerContact: line.has('public') ? innerContactIn(line, taken) : undefined,
     image: line.has('image') ? line.text('image') : line.has('compose') ? `rehome:${VERSION}` : undefined,
   };
 }
@@ -154,7 +154,9 @@ function machinesIn(line: CommandLine, cluster: string): Machine[] {
 
 function addressesIn(line: CommandLine, option: string, count: number): string[] {
   const addresses = listIn(line, option);
-  if (![0, count].includes(addresses.length) || addresses.some((each) => isIP(each) === 0))
+  // The public addresses of further relays follow those of the machines.
+  const length = option === 'public' ? Math.min(count, addresses.length) : addresses.length;
+  if (![0, count].includes(length) || addresses.some((each) => isIP(each) === 0))
     throw new UsageError(`--${option} must have one IP address for each machine in --machines`);
   return addresses;
 }
@@ -171,8 +173,6 @@ function floatingIn(
     throw new UsageError(
       'with --floating, name the machines by their IPv4 addresses, which keepalived needs',
     );
-  if (line.has('public'))
-    throw new UsageError('--floating cannot be combined with --public: behind NAT, use a load balancer');
   const side = ['outside', 'inside'].find((option) => line.has(option));
   if (side !== undefined)
     throw new UsageError(
@@ -180,6 +180,16 @@ function floatingIn(
     );
   if (!/^[\w.-]{1,15}$/.test(device)) throw new UsageError(`"${device}" is not the name of an interface`);
   return { address, device };
+}
+
+function innerContactIn(line: CommandLine, taken: readonly string[]): string | undefined {
+  const given = [...listIn(line, 'floating'), ...listIn(line, 'balancer')];
+  if (line.has('balancer-tls')) throw new UsageError('--balancer-tls cannot be combined with --public');
+  if (given.length > 1 || given.some((address) => isIP(address) === 0 || taken.includes(address)))
+    throw new UsageError(
+      'with --public, give either --floating or --balancer one private IP address, to which the servers send',
+    );
+  return given[0];
 }
 
 function balancerIn(line: CommandLine, machines: readonly Machine[]): Balancer | undefined {

@@ -29,7 +29,7 @@ const HOSTS = {
   twice: ['10.0.0.14', '198.51.100.14'],
 };
 const NAMES = 'a.example.com,b.example.com,c';
-const [OUTSIDE, INSIDE] = ['198.51.100', '172.16.0'].map((net) => `${net}.11,${net}.12,${net}.13`);
+const [OUTSIDE, INSIDE, PUBLIC] = ['198.51.100', '172.16.0', '203.0.113'].map((net) => `${net}.11,${net}.12,${net}.13`);
 const findAddresses = (host: string) =>
   HOSTS[host] ? Promise.resolve(HOSTS[host]) : Promise.reject(new Error('ENOTFOUND'));
 const init = (options = {}) =>
@@ -59,6 +59,8 @@ test.each([
   { machines: 'a.example.com,b.example.com,c', trunk: 'sip.example.com', servers: 'pbx.example.com' },
   { outside: OUTSIDE, inside: INSIDE },
   { floating: '10.0.0.10', relays: '10.0.0.31:2223,relay.example.com:2223', compose: true },
+  { public: PUBLIC, floating: '10.0.0.10', relays: '10.0.0.11:2223,10.0.0.12:2223' },
+  { public: PUBLIC, balancer: '10.0.0.100' },
   { balancer: BALANCER, trunk: 'sip.example.com', servers: 'pbx.example.com' },
   { balancer: '10.0.0.1, 10.0.0.1', 'balancer-tls': 'sip.example.com', relays: '10.0.0.31:2223' },
 ])('the machines for %j share one config without a warning, which only its owner reads', async (options) => {
@@ -158,6 +160,9 @@ test.each([
   { servers: '' },
   { name: "../'" },
   { public: '203.0.113.1' },
+  { public: `${PUBLIC},203.0.113.31` },
+  { public: PUBLIC, balancer: BALANCER },
+  { public: PUBLIC, balancer: '10.0.0.100', floating: '10.0.0.10' },
   { outside: '198.51.100.11' },
   { inside: 'a,b,c' },
   { outside: OUTSIDE, floating: '10.0.0.10' },
@@ -209,6 +214,51 @@ test('the login of a trunk is written beside each config, however its password w
   });
   expect(stdout).toContain('-t /etc/rehome/trunk trunk/*');
 });
+
+test('each relay gets its config, with its public address behind NAT, and a service in the Compose file', async () => {
+  const relays = '10.0.0.31:2223,10.0.0.12:2224';
+  const { stdout } = await init({ relays, public: `${PUBLIC},203.0.113.31`, compose: true });
+  const read = (path: string) => readFileSync(join(dir, path), 'utf8');
+  expect(read('edge-1/rtpengine.conf')).toMatch(
+    /^listen-ng = 10.0.0.12:2224$[^]*;public\/10.0.0.12!203.0.113.12$/m,
+  );
+  expect(read('edge-relay-0/rtpengine.conf')).toContain(
+    '= private/10.0.0.31;public/10.0.0.31!203.0.113.31\n',
+  );
+  const servicesOf = (folder: string) => Object.keys(parse(read(`${folder}/compose.yaml`)).services);
+  expect(['edge-0', 'edge-1', 'edge-relay-0'].map(servicesOf)).toEqual([
+    ['rehome'],
+    ['rehome', 'rtpengine'],
+    ['rtpengine'],
+  ]);
+  expect(configOf('edge-0').listeners.map(({ endpoints }) => endpoints.mediaInterface)).toEqual([
+    'public',
+    'private',
+  ]);
+  expect(stdout).toMatch(
+    /in edge-relay-0, edge-1 [^]* rtpengine-daemon[^]*open 20000 to 29999 [^]*2223 or 2224/,
+  );
+});
+
+test('a relay whose public address is not known gets no config, and the output says what to add', async () => {
+  const { stdout } = await init({ relays: '10.0.0.31:2223', public: PUBLIC });
+  expect(readdirSync(dir)).toEqual(['edge-0', 'edge-1', 'edge-2']);
+  expect(stdout).toMatch(/No rtpengine.conf was written for 10.0.0.31:2223[^]*to --public/);
+});
+
+test.each(['floating', 'balancer'])(
+  'behind NAT, --%s gives only the servers a lasting Contact',
+  async (option) => {
+    await init({ public: PUBLIC, [option]: '10.0.0.10' });
+    const [outside, inside] = configOf('edge-1').listeners;
+    expect([outside.contact, outside.advertise.address]).toEqual([undefined, '203.0.113.12']);
+    expect([JSON.stringify(inside.contact), inside.bind]).toEqual([
+      expect.stringContaining('10.0.0.10'),
+      '0.0.0.0',
+    ]);
+    expect(readdirSync(join(dir, 'edge-1')).includes('keepalived.conf')).toBe(option === 'floating');
+  },
+);
 
 test('a Compose file gives a drain as much time as the unit does', async () => {
   await init({ image: 'registry.example/rehome:1' });
