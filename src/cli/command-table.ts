@@ -328,6 +328,7 @@ const SPECS = {
       '"kubectl cordon" and "kubectl drain" do the same for the pods of a node.',
       'In Kubernetes, POD can also be the pod of a media relay, or a node.',
       'POD can also be a server of a target, as ADDRESS:PORT. It keeps its calls.',
+      'A media relay, as ADDRESS:PORT of its control port, gets no new calls, and is emptied.',
       'In Kubernetes, spec.sites.drainTo drains a site.',
     ],
   },

@@ -113,12 +113,16 @@ class Side {
   }
 }
 
+async function pressByInfo(carrier: Side, agent: Side): Promise<void> {
+  if (!agent.takesKeys) return;
+  const info = { type: 'application/dtmf-relay', body: 'Signal=9\r\nDuration=120\r\n' };
+  expect((await carrier.party.ask('INFO', info)).status).toBe(200);
+  await agent.gets(9, 'the key by INFO');
+  await agent.hears(2 * PACKETS);
+}
+
 /** Both sides talk and press a key. */
-async function judge(
-  agent: Side,
-  carrier: Side,
-  { hasInfo, isUntouched, sparesKeys = false },
-): Promise<void> {
+async function judge(agent: Side, carrier: Side, { hasInfo, isUntouched, sparesKeys }): Promise<void> {
   const sides = [agent, carrier];
   for (const { audio } of sides) audio.listen();
   // Packets of the former session may still be on their way.
@@ -141,12 +145,7 @@ async function judge(
     await to.gets(4, `the key for the ${to === agent ? 'agent' : 'carrier'}`);
     await to.hears(2 * PACKETS);
   }
-  if (hasInfo && agent.takesKeys) {
-    const info = { type: 'application/dtmf-relay', body: 'Signal=9\r\nDuration=120\r\n' };
-    expect((await carrier.party.ask('INFO', info)).status).toBe(200);
-    await agent.gets(9, 'the key by INFO');
-    await agent.hears(2 * PACKETS);
-  }
+  if (hasInfo) await pressByInfo(carrier, agent);
   expect(sides.map(({ audio }) => [...audio.strays])).toEqual([[], []]);
 }
 
@@ -252,8 +251,8 @@ async function renegotiate(carrier: Side, { how, carrier: own }): Promise<void> 
   }
 
   /** Runs a call in each lane. `fault` happens once, when all calls are up or have failed, and `recovery` then runs in each. */
-  async function playAll(drawn, fault?: () => Promise<void>, recovery?): Promise<void> {
-    const arrivals = drawn.map(() => Promise.withResolvers<void>());
+  async function playAll(drawn, fault?: () => Promise<void>, recovery?): Promise<string[]> {
+    const arrivals = drawn.map(() => Promise.withResolvers<undefined>());
     const happened = Promise.all(arrivals.map(({ promise }) => promise)).then(fault);
     const plays = drawn.map((each, lane) => {
       const meanwhile = async (...sides: Side[]): Promise<void> => {
@@ -264,14 +263,16 @@ async function renegotiate(carrier: Side, { how, carrier: own }): Promise<void> 
       };
       return play(lane, each, fault && meanwhile).finally(arrivals[lane].resolve);
     });
-    expect((await Promise.all(plays)).flat()).toEqual([]);
+    return (await Promise.all(plays)).flat();
   }
 
   const draw = (seed: number) => fc.sample(scenario, { seed, numRuns: LANES, unbiased: true });
 
   test.each(Array.from({ length: ROUNDS }, (_, seed) => seed))(
     'gives each side only its own formats, and each key, through all re-INVITEs (seed %i)',
-    (seed) => playAll(draw(seed)),
+    async (seed) => {
+      expect(await playAll(draw(seed))).toEqual([]);
+    },
     TIMEOUT_MS,
   );
 
@@ -287,7 +288,7 @@ async function renegotiate(carrier: Side, { how, carrier: own }): Promise<void> 
           changes: [{ how: 'hold', carrier }],
         })),
       );
-      await playAll(drawn);
+      expect(await playAll(drawn)).toEqual([]);
     },
     TIMEOUT_MS,
   );
@@ -296,19 +297,24 @@ async function renegotiate(carrier: Side, { how, carrier: own }): Promise<void> 
 
   test(
     'does so after the loss of a relay',
-    () => {
+    async () => {
       const hasMoved = (...sides: Side[]) =>
-        sides.every(({ audio, party: { methods } }) => audio.remote.includes(`c=IN IP4 ${relays[1].at.address}\r`) && methods.at(-1) !== 'INVITE');
-      return playAll(withLateInfo(1_000), () => relays[0].kill(), hasMoved);
+        sides.every(
+          ({ audio, party: { methods } }) =>
+            audio.remote.includes(`c=IN IP4 ${relays[1].at.address}\r`) && methods.at(-1) !== 'INVITE',
+        );
+      expect(await playAll(withLateInfo(1_000), () => relays[0].kill(), hasMoved)).toEqual([]);
     },
     TIMEOUT_MS,
   );
 
   test(
     'does so after the loss of a pod',
-    () => {
+    async () => {
       const kill = () => untilReplicated(fleet.pods).then(() => fleet.pod(0).kill());
-      return playAll(withLateInfo(1_001), kill, (_agent, { party }: Side) => party.methods.includes('ACK'));
+      expect(
+        await playAll(withLateInfo(1_001), kill, (_agent, { party }: Side) => party.methods.includes('ACK')),
+      ).toEqual([]);
     },
     TIMEOUT_MS,
   );

@@ -31,15 +31,19 @@ export class StrictAudio {
   remote = '';
   /** Whether it sends the last codec that both sides have, instead of the first. */
   prefersLast = false;
+  /** What becomes of the packet for each 20 ms. */
+  fate: (slot: number) => 'sent' | 'lost' | 'pause' = () => 'sent';
   /** What has arrived since `listen`: the audio, the digits 1 to 9 with their forms, and the payload types that it has not agreed to. */
   heard: { codec: string; payload: string }[] = [];
   keys: { key: number; level?: number }[] = [];
   strays = new Set<string>();
   readonly said = new Set<string>();
   readonly #socket: Socket;
-  readonly #timer = setInterval(this.#speak.bind(this), 20);
+  readonly #timer = setInterval(this.#keepTime.bind(this), 20);
+  readonly #startMs = performance.now();
   readonly #ssrc = randomBytes(4);
   #events: { payload: Buffer; time: number }[] = [];
+  #slot = 0;
   #sent = 0;
   #version = 0;
 
@@ -79,7 +83,7 @@ export class StrictAudio {
   }
 
   press(key: number): void {
-    const time = (this.#sent + this.#events.length + 1) * SAMPLES;
+    const time = (this.#slot + this.#events.length + 1) * SAMPLES;
     for (const duration of KEY_DURATIONS) {
       const end = duration === KEY_DURATIONS.at(-1) ? 0x80 : 0;
       this.#events.push({ payload: Buffer.from([key, end + 10, duration >> 8, duration & 0xff]), time });
@@ -91,18 +95,23 @@ export class StrictAudio {
     this.#socket.close();
   }
 
-  #speak(): void {
+  /** A late timer sends the packets that it has missed, as a phone with a sound card does. */
+  #keepTime(): void {
+    while (20 * this.#slot < performance.now() - this.#startMs) this.#speak(this.fate(++this.#slot));
+  }
+
+  #speak(fate: string): void {
     const { address, port } = destinationIn(this.remote);
-    if (port === 0 || this.codec === undefined) return;
+    if (port === 0 || this.codec === undefined || fate === 'pause') return;
     const event = this.#events.shift();
     const payload = event?.payload ?? randomBytes(SAMPLES);
     const isStart = event?.payload.readUInt16BE(2) === SAMPLES;
     const header = Buffer.alloc(8, 0x80);
     header[1] = Number(typeIn(formatsIn(this.remote), event ? EVENTS : this.codec)) + (isStart ? 0x80 : 0);
     header.writeUInt16BE(++this.#sent, 2);
-    header.writeUInt32BE(event?.time ?? this.#sent * SAMPLES, 4);
+    header.writeUInt32BE(event?.time ?? this.#slot * SAMPLES, 4);
     this.said.add(payload.toString('hex'));
-    this.#socket.send(Buffer.concat([header, this.#ssrc, payload]), port, address);
+    if (fate === 'sent') this.#socket.send(Buffer.concat([header, this.#ssrc, payload]), port, address);
   }
 
   #receive(packet: Buffer): void {

@@ -28,7 +28,7 @@ function detailsOf(cdr: Cdr): string[] {
     { from: cdr.from, at: cdr.source, media: cdr.callerMedia },
     { to: cdr.to, at: cdr.destination, media: cdr.calleeMedia },
     { 'Call-ID': cdr.callId, pods: cdr.pods.join(','), codec: cdr.codec },
-    { relay: cdr.mediaRelay, packets, MOS: cdr.mos },
+    { relay: cdr.mediaRelay, packets, MOS: cdr.mos ?? '' },
     { 'callee said': cdr.calleeStatusLine, Reason: cdr.reason, diagnosis: cdr.diagnosis },
     { tried: triedIn(cdr), row: cdr.row, rate: cdr.rate },
     { ...cdr.headers, ...cdr.fields },

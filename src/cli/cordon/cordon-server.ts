@@ -1,13 +1,14 @@
 import { SIP_CLUSTERS } from '../../kube/kinds.ts';
 import { annotationPatch } from '../../kube/patches.ts';
 import { UsageError } from '../../runtime/usage-error.ts';
+import { namesOfRelay } from '../../schema/reports/relay-names.ts';
 import { ANNOTATIONS } from '../../schema/resources/annotations.ts';
 import { cordonedServers } from '../../reconcile/config/cordoned-servers.ts';
 import { askStatus } from '../pods/ask-pods.ts';
 import type { Session } from '../console-context.ts';
 import { proxiesIn } from '../pods/find-pods.ts';
 
-/** Cordons or uncordons a server in each SipCluster of the namespace that has it. Resolves to whether one has changed. Rejects with UsageError. */
+/** Cordons or uncordons a server or media relay in each SipCluster of the namespace that has it. Resolves to whether one has changed. Rejects with UsageError. */
 export async function cordonServer(session: Session, server: string, isCordoned: boolean): Promise<boolean> {
   const { api, namespace } = session;
   const { items } = await api.list(SIP_CLUSTERS, { namespace });
@@ -37,7 +38,9 @@ export async function cordonServer(session: Session, server: string, isCordoned:
 async function clustersWith(session: Session, server: string): Promise<string[]> {
   const pods = await proxiesIn(session, session.namespace, undefined);
   const { failures, reports } = await askStatus(pods);
-  const having = reports.filter(({ targets }) => targets.some(({ names }) => names.includes(server)));
+  const having = reports.filter(({ mediaRelays, targets }) =>
+    [...targets.flatMap(({ names }) => names), ...mediaRelays.flatMap(namesOfRelay)].includes(server),
+  );
   if (having.length > 0) return having.map(({ cluster }) => cluster);
   const problem = `no pod in namespace ${session.namespace} knows a server ${server}; "rehome status" lists them`;
   throw new UsageError([problem, ...failures].join('\n'));

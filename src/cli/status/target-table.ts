@@ -33,6 +33,7 @@ export function targetTable(servers: readonly TargetSummary[], prefix: string, l
       'CALLS/S': ofTarget(({ figures }) => figures.rate),
       ASR: ofTarget(({ figures }) => figures.asr),
       ACD: ofTarget(({ figures }) => figures.acd),
+      LOSS: ofTarget(({ figures }) => figures.loss),
       REGISTRATION: ofTarget(({ registration }) => registration),
     },
     TERMINAL_COLUMNS,

@@ -11,6 +11,8 @@ export interface TrafficFigures {
   readonly asr: string;
   /** The average call duration, such as "2m05s". */
   readonly acd: string;
+  /** The loss of its RTP packets on their way to the media relays, such as "0.4 %". */
+  readonly loss: string;
 }
 
 /** What each pod reports about the calls to a target, by the name of the target. */
@@ -30,16 +32,20 @@ export function figuresOf(reports: readonly TargetTraffic[]): TrafficFigures {
   );
   const asr = meanOf(reports, 'asr', 'attempts');
   const acd = meanOf(reports, 'acdSeconds', 'ended');
+  const loss = meanOf(reports, 'packetLoss', 'packets');
   return {
     rate: rate === 0 ? '' : rate.toFixed(rate < 1 ? 2 : 1),
     asr: asr === undefined ? '' : `${(100 * asr).toFixed(asr > 0 && asr < 0.01 ? 1 : 0)} %`,
     acd: acd === undefined ? '' : acdText(acd),
+    loss: loss === undefined ? '' : `${(100 * loss).toFixed(loss < 0.1 ? 1 : 0)} %`,
   };
 }
 
 /** The figures in one phrase, such as "2.5 calls/s, ASR 62 %, ACD 2m05s". */
-export function trafficText({ acd, asr, rate }: TrafficFigures): string {
-  return [rate && `${rate} calls/s`, asr && `ASR ${asr}`, acd && `ACD ${acd}`].filter(Boolean).join(', ');
+export function trafficText({ acd, asr, loss, rate }: TrafficFigures): string {
+  return [rate && `${rate} calls/s`, asr && `ASR ${asr}`, acd && `ACD ${acd}`, loss && `loss ${loss}`]
+    .filter(Boolean)
+    .join(', ');
 }
 
 function acdText(seconds: number): string {
@@ -48,8 +54,8 @@ function acdText(seconds: number): string {
 
 function meanOf(
   reports: readonly TargetTraffic[],
-  value: 'acdSeconds' | 'asr',
-  weight: 'attempts' | 'ended',
+  value: 'acdSeconds' | 'asr' | 'packetLoss',
+  weight: 'attempts' | 'ended' | 'packets',
 ): number | undefined {
   const total = sumOf(reports, (report) => report[weight] ?? 0);
   return total === 0

@@ -71,6 +71,11 @@ export class CallMetrics extends MetricSet {
   readonly countTalk: (target: string, seconds: number) => void = this.tally((target, seconds) => {
     this.targetTalk.inc({ target }, seconds);
   });
+  readonly targetPackets: Counter<'result' | 'target'> = this.counter(
+    'rehome_target_sampled_packets_total',
+    'RTP packets that a target has sent while its calls were sampled at their media relays, by `result`: `received` or `lost`.',
+    ['target', 'result'],
+  );
   readonly sessionRefreshes: Counter<'result'> = this.counter(
     'rehome_session_refreshes_total',
     'Session refreshes that the pod itself sent, by result: accepted, refused, unreached.',

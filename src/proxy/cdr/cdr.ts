@@ -23,7 +23,6 @@ import type { RefusalRule } from '../base/refusal-rules.ts';
 import { diagnoseAnswered } from './diagnosis/answered-call.ts';
 import type { CallSigns, InviteSigns } from './diagnosis/signs.ts';
 import { diagnoseUnanswered } from './diagnosis/unanswered-call.ts';
-import type { MediaQuality } from '../media/engines/media-quality.ts';
 import type { RelayedMedia } from '../media/media-sessions.ts';
 import type { Flow } from '../transport/flow.ts';
 import { namedTexts, attemptsOf, rowFields } from './cdr-extras.ts';
@@ -356,9 +355,9 @@ function descriptionOf({ sdpOriginal, sdpReceived }: Leg): string {
 /** The fields of a CDR that come from the media relay. */
 export function mediaOf(
   media: RelayedMedia | undefined,
-): Pick<Cdr, 'mediaRelay' | Exclude<keyof MediaQuality, 'errors'>> {
+): Pick<Cdr, 'mediaRelay' | 'calleePackets' | 'callerPackets' | 'mos'> {
   const { calleePackets = 0, callerPackets = 0, mos = 0 } = media?.quality ?? {};
-  return { mediaRelay: media?.relay ?? '', callerPackets, calleePackets, mos };
+  return { mediaRelay: media?.relay ?? '', callerPackets, calleePackets, ...(mos > 0 && { mos }) };
 }
 
 /** The CDR as one line of JSON without control characters. */

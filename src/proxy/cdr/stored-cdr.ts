@@ -48,10 +48,16 @@ export function storedCdr(line: string): Cdr | undefined {
     if (value[name] === undefined && !isRequired) value[name] = EMPTY[type] ?? [];
     if (!hasType(value[name], type)) return undefined;
   }
-  const cdr = value as Cdr;
-  for (const attempt of value['attempts'] as { cause?: number }[]) attempt.cause ??= 0;
-  if (value['diagnosis'] === '') cdr.diagnosis = diagnosisByPackets(cdr);
+  const cdr = withTodaysValues(value as Cdr);
   return Number.isNaN(Date.parse(cdr.start) + Date.parse(cdr.end)) ? undefined : cdr;
+}
+
+/** Earlier releases have stored no causes of attempts, no diagnosis, or 0 for an unknown MOS. */
+function withTodaysValues(cdr: Cdr): Cdr {
+  for (const attempt of cdr.attempts as readonly { cause?: number }[]) attempt.cause ??= 0;
+  if (cdr.mos === 0) delete cdr.mos;
+  if ((cdr.diagnosis as string) === '') cdr.diagnosis = diagnosisByPackets(cdr);
+  return cdr;
 }
 
 /** The diagnosis of a CDR that was stored without one. No packets at all say nothing, since the relay may not have reported them. */

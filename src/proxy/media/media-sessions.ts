@@ -243,7 +243,7 @@ export class MediaSessions {
     const description = { from, role, sdp: original, offer: open?.original };
     this.#attempts.ask(call, this.#attemptsFor(call, description), ({ relay, sdps }) => {
       const sdp = sdps.at(-1);
-      if (sdp === undefined && message.isRequest && makesOffer(message) && changesStreams(leg, original)) {
+      if (sdp === undefined && needsRelay(leg, message)) {
         this.noteLost(call);
         use(message, NO_RELAY);
         return;
@@ -449,6 +449,11 @@ export class MediaSessions {
 /** Whether the relay needs another offer for the next callee of a caller that has made none. Only an agent gets one. */
 function changesAssumption(given: string, firstOnly: FirstOnly | undefined, isSameCallee: boolean): boolean {
   return isAssumed(given) ? !isSameCallee : firstOnly !== undefined;
+}
+
+/** Whether a request has an offer that cannot pass without a relay, and that its sender can be refused. */
+function needsRelay(leg: Leg, message: SipMessage): boolean {
+  return message.isRequest && makesOffer(message) && changesStreams(leg, sdpOf(message));
 }
 
 /** Whether the relay's last version of a description still holds. That of an agent may mirror a hold, which its offer must not (RFC 6337 §5.3). */

@@ -20,6 +20,7 @@ import { RtpProxy } from './engines/rtpproxy.ts';
 import { relayOf, type RelayAddress } from '../../dialog/record/relay-address.ts';
 import { nameOfRelay } from './relay-client.ts';
 import { RelayNames, type ListedRelay } from './relay-names.ts';
+import { RelayStanding } from './relay-standing.ts';
 import type { RemoteRelays } from './remote-relays.ts';
 
 const PING_EVERY_MS = 250;
@@ -63,6 +64,7 @@ export interface MediaRelayParts {
 /** The media relays of the targets that this pod reaches, and which of them work. About those of other sites, it asks `remoteRelays`. */
 export class MediaRelays {
   readonly names: RelayNames;
+  readonly standing: RelayStanding;
   readonly #runtime: Runtime;
   readonly #parts: MediaRelayParts;
   readonly #engines: Readonly<Record<RelayEngineName, RelayEngine>>;
@@ -83,6 +85,7 @@ export class MediaRelays {
     const { client } = parts;
     this.#runtime = runtime;
     this.#parts = parts;
+    this.standing = new RelayStanding(runtime.monotonicMs);
     this.#engines = { rtpengine: new Rtpengine(client), RTPProxy: new RtpProxy(client) };
     this.names = new RelayNames(parts.hostNames, () => {
       this.replace(this.#configured ?? []);
@@ -145,11 +148,13 @@ export class MediaRelays {
   }
 
   /**
-   * Whether the calls of a session's relay have to move, because it was removed from the config. A relay that is only
+   * Whether the calls of a session's relay have to move, because it is cordoned, or was removed from the config. A relay that is only
    * missing in DNS keeps its calls, since DNS may return only some addresses at a time.
    */
   isToBeEmptied(session: MediaSession): boolean {
-    return this.isRetired(session) && !this.names.has(session.name);
+    return (
+      (this.isRetired(session) && !this.names.has(session.name)) || this.standing.isCordoned(relayOf(session))
+    );
   }
 
   /** Starts to ping the relay of a call that has come from another pod, if that relay is no longer in the config. */
@@ -204,7 +209,7 @@ export class MediaRelays {
 
   /** Grows whenever the set of usable relays may have changed. */
   get changes(): number {
-    return this.#changes + this.#parts.remoteRelays.changes;
+    return this.#changes + this.#parts.remoteRelays.changes + this.standing.changes;
   }
 
   /** The relays that do not answer, as host:port. */
@@ -224,6 +229,8 @@ export class MediaRelays {
         address: nameOfRelay(address),
         ...(address.site !== undefined && { site: address.site }),
         up: isUp,
+        ...(this.standing.isCordoned(address) && { cordoned: true }),
+        ...(this.standing.isMute(address) && { mute: true }),
       })),
     );
   }
@@ -243,7 +250,7 @@ export class MediaRelays {
     const relays = this.#byTarget.get(target);
     if (!relays) return [];
     const nowMs = this.#runtime.monotonicMs();
-    return relays
+    const ranked = relays
       .filter(({ isUp }) => isUp)
       .map(({ address, avoidedUntilMs }) => {
         const rank = hashOf(call, address) + SITE_RANK * distanceOf(address, this.#parts.sites.own);
@@ -251,6 +258,7 @@ export class MediaRelays {
       })
       .sort((one, other) => one.rank - other.rank)
       .map(({ address }) => address);
+    return this.standing.ordered(ranked, call);
   }
 
   /** As {@link inOrder}, but if an endpoint of the call is in the private network of another site, the relays there come first. */
@@ -262,7 +270,10 @@ export class MediaRelays {
     const there = this.#parts.remoteRelays
       .in(site, target)
       .sort((one, other) => hashOf(id, one) - hashOf(id, other));
-    return [...there, ...own.filter((relay) => !there.some((each) => this.isSame(each, relay)))];
+    return [
+      ...this.standing.ordered(there, id),
+      ...own.filter((relay) => !there.some((each) => this.isSame(each, relay))),
+    ];
   }
 
   /** Whether the relay of a call is in a drained site, in which no endpoint needs it. */

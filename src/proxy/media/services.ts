@@ -33,6 +33,9 @@ export function buildMedia(given: Given, direct: RelayChannel): MediaServices {
   };
   live.onChange(['targets'], replace);
   given.siteReach.onChange(replace);
+  live.follow(['servers'], ({ servers }) => {
+    relays.standing.setCordoned(servers?.cordoned ?? []);
+  });
   const media = new MediaSessions(runtime, { ...given, relays });
   const livePackets = new LivePackets(media.commands, runtime.monotonicMs);
   const audioChecks = new AudioChecks(media.commands, runtime.wheel);

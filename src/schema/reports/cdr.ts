@@ -171,7 +171,8 @@ export const cdrSchema = object({
   calleePackets: { schema: count, doc: 'RTP packets from the callee at that relay.' },
   mos: {
     schema: count,
-    doc: 'Mean opinion score of the worse direction, from 1 to 5, as the relay computes it from RTCP; 0 if it could not.',
+    optional: true,
+    doc: 'Mean opinion score of the worse direction, from 1 to 5, as the relay computes it from RTCP; absent if it could not.',
   },
   // New fields go last: the CSV of `rehome calls` has its columns in this order.
   lastAlive: {

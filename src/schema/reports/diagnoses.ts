@@ -228,7 +228,7 @@ export const DIAGNOSES = {
     },
   },
   poor_audio: {
-    meaning: 'the media relay measured a MOS below 3',
+    meaning: 'the media relay measured a MOS below 3, or the loss of at least 5 % of the packets',
     fault: {
       step: 'relayedAudio',
       namedAt: 'most',

@@ -35,7 +35,10 @@ export const observedServersSchema = object({
     doc: 'Where a pod without an operator finds the servers of a target when those that it knows are gone.',
     optional: true,
   },
-  cordoned: { schema: list(anyLine), doc: 'host:port of the servers that a user has cordoned.' },
+  cordoned: {
+    schema: list(anyLine),
+    doc: 'host:port of the servers and media relays that a user has cordoned.',
+  },
 });
 
 export type ObservedServers = ValueOf<typeof observedServersSchema>;

@@ -345,6 +345,12 @@ export const PROBLEM_KINDS = {
     action:
       'Replace "contact: Service" with host:port of a load balancer that the server reaches, or remove it. If the server does reach cluster IPs, write the cluster IP and its port instead.',
   },
+  PacketsLost: {
+    severity: 'warning',
+    effects: { warning: ANY_MAY_FAIL },
+    cost: 'The other parties of these calls hear gaps.',
+    action: 'Check the link between this peer and the media relays for congestion and errors.',
+  },
   RelayNotEmpty: {
     severity: 'warning',
     effects: { warning: NO_HARM },

@@ -14,7 +14,7 @@ import {
   type DominantFault,
   type PodCount,
 } from './dominant-faults.ts';
-import { exampleCommand } from './example-command.ts';
+import { cordonAdvice, exampleCommand } from './example-command.ts';
 import type { Finding } from './problem-list.ts';
 
 /** The number of failed calls from unknown callers that makes a note. */
@@ -57,11 +57,27 @@ export interface CallProblemParts {
 export function callProblems(counts: readonly PodCount[], parts: CallProblemParts): Finding[] {
   const judged = counts.filter(({ step }) => step !== 'admission');
   return [...groupBy(judged, ({ peer, step }) => `${step} ${peer}`).values()].flatMap((all): Finding[] => {
-    const proven = dominantFault(all.filter(({ isOfStrangers }) => !isOfStrangers));
+    const ofKnown = all.filter(({ isOfStrangers }) => !isOfStrangers);
+    const proven = faultOfMuteRelay(ofKnown, parts) ?? dominantFault(ofKnown);
     const fault = proven ?? dominantFault(all);
     if (!fault || (!proven && fault.faults < MIN_OF_STRANGERS) || !isInService(fault, parts)) return [];
     return findingsOf(fault, { all, example: exampleOf(fault, parts), isOfStrangers: !proven });
   });
+}
+
+/** A mute relay is named even if it has had so many of a peer's calls that most of those have failed. */
+function faultOfMuteRelay(
+  counts: readonly PodCount[],
+  { relays }: CallProblemParts,
+): DominantFault | undefined {
+  if (counts[0]?.step !== 'relayedAudio') return undefined;
+  return relays.reports
+    .filter(({ mute }) => mute)
+    .map(({ address: part }) => {
+      const fault = dominantFault(counts.filter((count) => count.part === part));
+      return fault && { ...fault, part };
+    })
+    .find(Boolean);
 }
 
 /**
@@ -73,7 +89,8 @@ function isInService(
   { relays, targets }: CallProblemParts,
 ): boolean {
   if (part === '' || first?.step === 'request') return true;
-  if (first?.step === 'relayedAudio') return relays.reports.some(({ address, up }) => up && address === part);
+  if (first?.step === 'relayedAudio')
+    return relays.reports.some(({ address, cordoned, up }) => up && !cordoned && address === part);
   return targets.reports.some(({ names, state }) => state === 'up' && names.includes(part));
 }
 
@@ -102,6 +119,7 @@ function findingsOf(dominant: DominantFault, { all, example, isOfStrangers }: Ci
     `Likely cause: ${cause}`,
     pods !== '' &&
       `The other pods do not have the fault, so compare the address, firewall and config of ${pods}.`,
+    relayAdvice(dominant, step),
     isOfStrangers && 'These callers are unknown, and may be scanners.',
     exampleCommand(example?.callId),
   ];
@@ -115,6 +133,10 @@ function findingsOf(dominant: DominantFault, { all, example, isOfStrangers }: Ci
       isNote: isOfStrangers || step === 'directAudio',
     },
   ];
+}
+
+function relayAdvice({ part }: DominantFault, step: CallStep): string {
+  return step === 'relayedAudio' && part !== '' ? cordonAdvice(part) : '';
 }
 
 function connectsNoCall({ counts, part }: DominantFault, step: CallStep): boolean {

@@ -9,12 +9,12 @@ import type { StepFacts } from '../../cluster/facts-message.ts';
 import { LONG_RUN, PASSES_TO_END } from '../../cdr/diagnosis/step-count.ts';
 
 /** The fewest faults that make a problem, for each `namedAt`. Fewer may be bad luck. */
-const MIN_FAULTS = { most: 3, all: 10 };
+export const MIN_FAULTS = { most: 3, all: 10 };
 /**
  * The share of calls that must fail at a single pod, server or relay. It is high, since one among many may have bad
  * luck.
  */
-const SHARE_OF_PART = 0.75;
+export const SHARE_OF_PART = 0.75;
 
 /** A count of one pod, with its times by the clock of this pod. */
 export interface PodCount extends StepFacts {

@@ -8,3 +8,8 @@ export function exampleCommand(callId = ''): string {
   if (!QUOTABLE.test(callId)) return 'To see recent calls, run: rehome trace --since 5m';
   return `To see such a call, run: rehome trace --call-id ${PLAIN.test(callId) ? callId : `'${callId}'`}`;
 }
+
+/** The sentence that tells how to take a faulty media relay out of service. */
+export function cordonAdvice(relay: string): string {
+  return `"rehome cordon ${relay}" takes the relay out of service.`;
+}

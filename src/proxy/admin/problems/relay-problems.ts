@@ -4,6 +4,7 @@ import type { Core } from '../../calls/core.ts';
 import { failureIn, faultText, peersIn, REMEMBERED_MS } from '../../calls/rehoming/peer-verdicts.ts';
 import type { RelayMovesServices } from '../../failover/relays/services.ts';
 import { nameOfRelay } from '../../media/relay-client.ts';
+import { cordonAdvice } from './example-command.ts';
 import type { Finding } from './problem-list.ts';
 
 const BYPASSED = {
@@ -22,14 +23,15 @@ const UNMOVED = {
   },
 } as const;
 
-/** What has gone wrong in moves between media relays. */
+/** Packet loss on the way to media relays, and what has gone wrong in moves between them. */
 export function relayProblems({
   config,
+  diagnoses,
   monotonicMs,
   muteCalls,
   plannedMoves,
   relayOutcomes,
-}: Pick<Core, 'config' | 'monotonicMs'> & Omit<RelayMovesServices, 'mediaMoves'>): Finding[] {
+}: Pick<Core, 'config' | 'diagnoses' | 'monotonicMs'> & Omit<RelayMovesServices, 'mediaMoves'>): Finding[] {
   const pod = podNameOf(config.pod);
   const callsOf = (count: number): string => `${count} ${count === 1 ? 'call' : 'calls'} of ${pod}`;
   return [
@@ -44,6 +46,17 @@ export function relayProblems({
       subject: `${pod} ${peer} ${cause}`,
       what: `audio is missing in ${callsOf(calls)} since the loss of a media relay: ${peer} ${cause}`,
     })),
+    ...diagnoses.losses.lasting.map(({ calls, kind, lost, name, sent }): Finding => {
+      const way = kind === 'peer' ? `from ${name} to the media relays` : `to media relay ${name}`;
+      return {
+        kind: 'PacketsLost',
+        subject: name,
+        what: `${Math.round((100 * lost) / sent)} % of the RTP packets ${way} were lost, as sampled in ${callsOf(calls)}`,
+        ...(kind === 'relay' && {
+          advice: { action: `Check the load and the network of its machine. ${cordonAdvice(name)}` },
+        }),
+      };
+    }),
     ...plannedMoves.unemptied.map(({ calls, relay, why }): Finding => ({
       kind: 'RelayNotEmpty',
       subject: `${pod} ${relay}`,

@@ -53,7 +53,7 @@ export function diagnoseAnswered(call: EndedCall): Diagnosed {
   if (byCause === 'interrupted') return found(byCause);
   return (
     ackFault(call) ??
-    (call.record.media ? relayedAudioFault(call) : codecFault(call)) ??
+    audioFault(call) ??
     expiry(call) ??
     requestFault(call) ??
     (byCause ? found(byCause) : endFault(call)) ??
@@ -82,6 +82,10 @@ export function isAckLost(signs: CallSigns | undefined, talkMs: number): boolean
   return (signs?.lateRepeats ?? 0) > 1 && talkMs <= GIVING_UP_MS.to;
 }
 
+function audioFault(call: EndedCall): Diagnosed | undefined {
+  return call.record.media ? (lossFault(call) ?? relayedAudioFault(call)) : codecFault(call);
+}
+
 function relayedAudioFault({ cdr, quality, record, signs }: EndedCall): Diagnosed | undefined {
   if (!quality || cdr.durationMs < AUDIO_START_MS) return undefined;
   const { calleePackets, callerPackets, mos } = quality;
@@ -90,6 +94,10 @@ function relayedAudioFault({ cdr, quality, record, signs }: EndedCall): Diagnose
   if (signs.wasHeld === true || mayBeSilent(record) || !hasAudio(record)) return undefined;
   if (callerPackets + calleePackets === 0) return found('no_audio');
   return found('one_way_audio', callerPackets === 0 ? 0 : 1);
+}
+
+function lossFault({ signs: { lossy } }: EndedCall): Diagnosed | undefined {
+  return lossy === undefined ? undefined : found('poor_audio', lossy);
 }
 
 /** Whether the SDPs of both endpoints have an audio stream. A fax or a chat has none, and so no RTP. */

@@ -10,6 +10,7 @@ import type { Runtime } from '../../base/runtime.ts';
 import { HEARD_MS, legWithPrivateMedia } from './answered-call.ts';
 import { SHORT_CALL_MS } from './call-tally.ts';
 import { KnownCallers, type Sender } from './known-callers.ts';
+import { PacketLosses } from './packet-losses.ts';
 import { failedRequest, type CallSigns, type InviteSigns } from './signs.ts';
 import type { CountKey, Example } from './step-count.ts';
 import { StepCounts } from './step-counts.ts';
@@ -34,6 +35,7 @@ const BEYOND_CALLERS: ReadonlySet<Diagnosis> = new Set([
 export class Diagnoses {
   readonly counts: StepCounts;
   readonly neighbours: TrunkNeighbours;
+  readonly losses: PacketLosses;
   readonly traffic: Traffic;
   readonly #runtime: Runtime;
   readonly #callers: KnownCallers;
@@ -47,7 +49,8 @@ export class Diagnoses {
     this.#callers = new KnownCallers(named);
     this.#talkers = new KnownCallers(named);
     this.counts = new StepCounts(runtime);
-    this.traffic = new Traffic(runtime);
+    this.losses = new PacketLosses(runtime);
+    this.traffic = new Traffic(runtime, this.losses);
   }
 
   /**
@@ -125,7 +128,8 @@ export class Diagnoses {
     const step = faultOf(cdr.diagnosis)?.step;
     if (signs.lacksAck) this.#passSetup(record);
     this.#countDuration(record, cdr);
-    if (step) {
+    // The samples of packet loss make a problem of their own.
+    if (step && !(cdr.diagnosis === 'poor_audio' && signs.lossy !== undefined)) {
       const { detail, part } = particularsOf(cdr, signs);
       const key = keyOf(step, record.legs[cdr.suspect === 'caller' ? 0 : 1], part);
       this.#count(record, key, cdr.diagnosis, detail);

@@ -29,6 +29,8 @@ export interface CallSigns {
   /** How often the callee has repeated its answer long after the ACK had left. */
   lateRepeats?: number;
   wasHeld?: boolean;
+  /** The endpoint of whose packets many did not reach the media relay. */
+  lossy?: LegIndex | undefined;
   /** Both endpoints have sent a BYE. */
   haveByesCrossed?: boolean;
   /** The endpoint that no longer knew the call. */

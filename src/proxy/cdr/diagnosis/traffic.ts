@@ -11,6 +11,7 @@ import type { TargetTraffic } from '../../../schema/reports/pod-report.ts';
 import type { Runtime } from '../../base/runtime.ts';
 import type { RunFacts } from '../../cluster/facts-message.ts';
 import { CALLER, CallTally, type Figures, type RunStep, type TallyKey } from './call-tally.ts';
+import type { PacketLosses } from './packet-losses.ts';
 import { FEW, type Example } from './step-count.ts';
 import { MAX_COUNTS, targetOf } from './step-counts.ts';
 
@@ -33,23 +34,31 @@ export interface Unanswered {
 /** How many of this pod's calls each peer answers, and how long they last. */
 export class Traffic {
   readonly #runtime: Runtime;
+  readonly #losses: Pick<PacketLosses, 'byPeer'>;
   /** A tally outlives a quiet night, so that the pod still knows what is usual. */
   readonly #tallies = new BoundedMap<string, CallTally>({ count: MAX_COUNTS });
 
-  constructor(runtime: Runtime) {
+  constructor(runtime: Runtime, losses: Pick<PacketLosses, 'byPeer'>) {
     this.#runtime = runtime;
+    this.#losses = losses;
   }
 
-  /** The recent calls to each target. */
+  /** The recent calls to each target, and the loss of its packets. */
   get reports(): TargetTraffic[] {
     const called = this.#active().filter(({ key }) => key.part !== CALLER && targetOf(key.peer) !== '');
     const servers = groupBy(
       called.filter(({ key }) => key.part !== ''),
       ({ key }) => key.peer,
     );
-    return called
-      .filter(({ key }) => key.part === '')
-      .map((tally) => this.#reportOf(tally, servers.get(tally.key.peer) ?? []));
+    const losses = this.#losses.byPeer;
+    const peers = new Set([...called.map(({ key }) => key.peer), ...losses.keys()]);
+    return [...peers]
+      .filter((peer) => targetOf(peer) !== '')
+      .map((peer) => {
+        const { lost = 0, sent = 0 } = losses.get(peer) ?? {};
+        const report = this.#reportOf(this.#tallyOf(peer, ''), servers.get(peer) ?? []);
+        return { ...report, ...(sent > 0 && { packets: sent, packetLoss: lost / sent }) };
+      });
   }
 
   #reportOf(tally: CallTally, servers: readonly CallTally[]): TargetTraffic {

@@ -44,10 +44,12 @@ export interface OrderServices {
 type Given = Core & ReplacementServices & FailoverServices;
 
 export function buildOrders(given: Given): OrderServices {
-  const { config, inbox, mesh, monotonicMs, servers, siteReach } = given;
+  const { config, inbox, mesh, monotonicMs, relays, servers, siteReach } = given;
   const orders = new Orders();
   orders.listen(() => {
-    servers.setCordoned(orders.inForce.flatMap(({ kind, name }) => (kind === 'cordon' ? [name] : [])));
+    const cordoned = orders.inForce.flatMap(({ kind, name }) => (kind === 'cordon' ? [name] : []));
+    servers.setCordoned(cordoned);
+    relays.standing.setCordoned(cordoned);
   });
   const siteStatuses = new SiteStatuses(given);
   const base = { ...given, list: new MoveList(mesh, monotonicMs), orders, siteStatuses };

@@ -31,7 +31,7 @@ export interface PlannedMovesParts extends PlannedMoveParts, RelayCanariesParts 
   readonly siteReach: SiteReach;
 }
 
-/** Decides when the calls of a working relay leave it: because the relay is removed, its site is drained, or a user asks for it. */
+/** Decides when the calls of a working relay leave it: because the relay is removed or cordoned, its site is drained, or a user asks for it. */
 export class PlannedMoves {
   readonly #parts: PlannedMovesParts;
   readonly #canaries: RelayCanaries;
@@ -127,7 +127,12 @@ export class PlannedMoves {
       return { kind: 'hold', why: this.#failures.get(call) ?? '' };
     const others = relays
       .forCall(media.target, record)
-      .filter((relay) => !siteReach.isDrained(relay) && !relays.isSame(relay, relayOf(media)));
+      .filter(
+        (relay) =>
+          !siteReach.isDrained(relay) &&
+          !relays.standing.isCordoned(relay) &&
+          !relays.isSame(relay, relayOf(media)),
+      );
     const [relay] = others;
     // The drain of a site has no brake, and its calls get a re-INVITE in any case.
     return relay && !relays.isToBeEmptied(media)

@@ -113,6 +113,19 @@ describe('a call with a media relay', () => {
     expect(commands().every(({ command }) => command.command === 'delete')).toBe(true);
   });
 
+  test.each([
+    ['a fax', (text: string) => text.replace(/m=audio[^]*/, 'm=image 1002 udptl t38\r\n'), 488],
+    ['a further stream', (text: string) => `${text}m=video 1002 RTP/AVP 31\r\n`, 488],
+    ['another codec', (text: string) => text.replace(/AVP .*/, 'AVP 18'), 488],
+    ['a hold', (text: string) => `${text}a=sendonly\r\n`, undefined],
+  ])('that has no working relay treats the offer of %s by its streams', (_what, change, status) => {
+    setUp();
+    pod.receive(withBody(callersRequest(onlyCall(), 'INVITE', 2), change(sdp(1000))));
+    onlyCommand().settled(reply('error'));
+    expect(pod.sentTo(CALLER.address, 'SIP/2.0 4')[0]?.status).toBe(status);
+    expect(pod.sentTo(PBX, 'INVITE')).toHaveLength(status ? 1 : 2);
+  });
+
   test('gives the relay back the old descriptions when a new offer is refused', () => {
     setUp();
     const call = onlyCall();

@@ -13,12 +13,12 @@ test('the packets of both endpoints and the score of the worse direction are rea
     },
     SSRC: { '1': { 'average MOS': { MOS: 43 } }, '2': { 'average MOS': { MOS: 31 } }, '3': {} },
   };
-  expect(qualityIn(reply)).toEqual({ callerPackets: 270, calleePackets: 300, mos: 3.1 });
+  expect(qualityIn(reply)).toEqual({ callerPackets: 270, calleePackets: 300, mos: 3.1, streams: [{ packets: 270, bytes: 0 }, { packets: 300, bytes: 0 }] });
 });
 
 test('streams without packets are measured as silent', () => {
   const tags = { caller: endpoint(stream(0, 'RTP')), callee: endpoint(stream(0, 'RTP')) };
-  expect(qualityIn({ tags })).toEqual({ callerPackets: 0, calleePackets: 0, mos: 0 });
+  expect(qualityIn({ tags })).toMatchObject({ callerPackets: 0, calleePackets: 0, mos: 0 });
 });
 
 test.each([

@@ -67,7 +67,8 @@ test('a call takes an update and a lookup, and its CDR has the packets that were
     'Q ID caller;1-44 callee;1-44',
     'D ID caller callee',
   ]);
-  expect(pod.cdrs).toMatchObject([{ callerPackets: 300, calleePackets: 290, mos: 0 }]);
+  expect(pod.cdrs).toMatchObject([{ callerPackets: 300, calleePackets: 290 }]);
+  expect(pod.cdrs[0]).not.toHaveProperty('mos');
 });
 
 test('a call whose session has expired while it rang gets a new one, and both endpoints a re-INVITE', () => {
