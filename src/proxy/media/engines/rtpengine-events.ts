@@ -38,7 +38,8 @@ function isInjecting(session: RelaySession, { from, restartsStreams, sdp }: Desc
   if (!needsEvents(session)) return false;
   // SRTP that version 10 only passes on cannot be decrypted later, once its sequence numbers have rolled over.
   const isEncrypted = sides.every((side) => profileOf(side).kind === 'SRTP');
-  return isEncrypted || (!hasEvents(sdp) && hasEvents(sides[otherLeg(from)].sdp));
+  const other = sides[otherLeg(from)];
+  return isEncrypted || (!hasEvents(sdp) && hasEvents(other.sdp) && hasEvents(other.sdpSent));
 }
 
 /** The endpoint that needs events has them even if the other one lacks them. The relay then converts them to and from tones. */
