@@ -1404,7 +1404,7 @@ spec:
                             type: object
                             properties:
                               copyFrom:
-                                description: "Field whose user, as it was received, replaces the current user part. A missing header is created. Only a transfer has `FirstCalled`. Values: RequestUri, From, To, AssertedIdentity, PreferredIdentity, RemotePartyId, Diversion, FirstCalled."
+                                description: "Field whose user, as it was received, replaces the current user part. Values: RequestUri, From, To, AssertedIdentity, PreferredIdentity, RemotePartyId, Diversion, FirstCalled."
                                 nullable: true
                                 type: string
                                 maxLength: 32
@@ -1420,7 +1420,7 @@ spec:
                                   - rule: self.upperAscii() in ['E164', 'INTERNATIONAL', 'NATIONAL']
                                     message: must be one of E164, International, National
                               prefixes:
-                                description: Prefixes of telephone numbers. Only the first entry that matches the number applies. User parts that are not numbers stay.
+                                description: Prefixes of telephone numbers.
                                 maxItems: 10000
                                 default: []
                                 nullable: true
@@ -1429,14 +1429,14 @@ spec:
                                   type: object
                                   properties:
                                     strip:
-                                      description: Prefix to remove, in quotes. Without it, all numbers match.
+                                      description: Prefix to remove, in quotes.
                                       pattern: ^[+*#0-9]*$
                                       maxLength: 32
                                       default: ""
                                       nullable: true
                                       type: string
                                     add:
-                                      description: Prefix to add instead, in quotes. `#` is sent as `%23`.
+                                      description: Prefix to add instead, in quotes.
                                       pattern: ^[+*#0-9]*$
                                       maxLength: 32
                                       default: ""
@@ -1458,7 +1458,7 @@ spec:
                                 x-kubernetes-int-or-string: true
                                 nullable: true
                               domain:
-                                description: Host name or address, instead of the given one and its port. A tel URI becomes a SIP URI.
+                                description: Host name or address, instead of the given one and its port.
                                 nullable: true
                                 type: string
                               removeParameters:
@@ -1471,7 +1471,7 @@ spec:
                                   maxLength: 64
                                   type: string
                               setParameters:
-                                description: URI parameters that are then added or replaced, such as `user=phone`. Only a SIP URI with a user part gets `user`.
+                                description: URI parameters that are then added or replaced, such as `user=phone`.
                                 maxItems: 16
                                 nullable: true
                                 type: array
@@ -1485,7 +1485,7 @@ spec:
                             type: object
                             properties:
                               copyFrom:
-                                description: "Field whose user, as it was received, replaces the current user part. A missing header is created. Only a transfer has `FirstCalled`. Values: RequestUri, From, To, AssertedIdentity, PreferredIdentity, RemotePartyId, Diversion, FirstCalled."
+                                description: "Field whose user, as it was received, replaces the current user part. Values: RequestUri, From, To, AssertedIdentity, PreferredIdentity, RemotePartyId, Diversion, FirstCalled."
                                 nullable: true
                                 type: string
                                 maxLength: 32
@@ -1501,7 +1501,7 @@ spec:
                                   - rule: self.upperAscii() in ['E164', 'INTERNATIONAL', 'NATIONAL']
                                     message: must be one of E164, International, National
                               prefixes:
-                                description: Prefixes of telephone numbers. Only the first entry that matches the number applies. User parts that are not numbers stay.
+                                description: Prefixes of telephone numbers.
                                 maxItems: 10000
                                 default: []
                                 nullable: true
@@ -1510,14 +1510,14 @@ spec:
                                   type: object
                                   properties:
                                     strip:
-                                      description: Prefix to remove, in quotes. Without it, all numbers match.
+                                      description: Prefix to remove, in quotes.
                                       pattern: ^[+*#0-9]*$
                                       maxLength: 32
                                       default: ""
                                       nullable: true
                                       type: string
                                     add:
-                                      description: Prefix to add instead, in quotes. `#` is sent as `%23`.
+                                      description: Prefix to add instead, in quotes.
                                       pattern: ^[+*#0-9]*$
                                       maxLength: 32
                                       default: ""
@@ -1539,7 +1539,7 @@ spec:
                                 x-kubernetes-int-or-string: true
                                 nullable: true
                               domain:
-                                description: Host name or address, instead of the given one and its port. A tel URI becomes a SIP URI.
+                                description: Host name or address, instead of the given one and its port.
                                 nullable: true
                                 type: string
                               removeParameters:
@@ -1552,7 +1552,7 @@ spec:
                                   maxLength: 64
                                   type: string
                               setParameters:
-                                description: URI parameters that are then added or replaced, such as `user=phone`. Only a SIP URI with a user part gets `user`.
+                                description: URI parameters that are then added or replaced, such as `user=phone`.
                                 maxItems: 16
                                 nullable: true
                                 type: array
@@ -1566,7 +1566,7 @@ spec:
                             type: object
                             properties:
                               copyFrom:
-                                description: "Field whose user, as it was received, replaces the current user part. A missing header is created. Only a transfer has `FirstCalled`. Values: RequestUri, From, To, AssertedIdentity, PreferredIdentity, RemotePartyId, Diversion, FirstCalled."
+                                description: "Field whose user, as it was received, replaces the current user part. Values: RequestUri, From, To, AssertedIdentity, PreferredIdentity, RemotePartyId, Diversion, FirstCalled."
                                 nullable: true
                                 type: string
                                 maxLength: 32
@@ -1582,7 +1582,7 @@ spec:
                                   - rule: self.upperAscii() in ['E164', 'INTERNATIONAL', 'NATIONAL']
                                     message: must be one of E164, International, National
                               prefixes:
-                                description: Prefixes of telephone numbers. Only the first entry that matches the number applies. User parts that are not numbers stay.
+                                description: Prefixes of telephone numbers.
                                 maxItems: 10000
                                 default: []
                                 nullable: true
@@ -1591,14 +1591,14 @@ spec:
                                   type: object
                                   properties:
                                     strip:
-                                      description: Prefix to remove, in quotes. Without it, all numbers match.
+                                      description: Prefix to remove, in quotes.
                                       pattern: ^[+*#0-9]*$
                                       maxLength: 32
                                       default: ""
                                       nullable: true
                                       type: string
                                     add:
-                                      description: Prefix to add instead, in quotes. `#` is sent as `%23`.
+                                      description: Prefix to add instead, in quotes.
                                       pattern: ^[+*#0-9]*$
                                       maxLength: 32
                                       default: ""
@@ -1620,7 +1620,7 @@ spec:
                                 x-kubernetes-int-or-string: true
                                 nullable: true
                               domain:
-                                description: Host name or address, instead of the given one and its port. A tel URI becomes a SIP URI.
+                                description: Host name or address, instead of the given one and its port.
                                 nullable: true
                                 type: string
                               removeParameters:
@@ -1633,7 +1633,7 @@ spec:
                                   maxLength: 64
                                   type: string
                               setParameters:
-                                description: URI parameters that are then added or replaced, such as `user=phone`. Only a SIP URI with a user part gets `user`.
+                                description: URI parameters that are then added or replaced, such as `user=phone`.
                                 maxItems: 16
                                 nullable: true
                                 type: array
@@ -1647,7 +1647,7 @@ spec:
                             type: object
                             properties:
                               copyFrom:
-                                description: "Field whose user, as it was received, replaces the current user part. A missing header is created. Only a transfer has `FirstCalled`. Values: RequestUri, From, To, AssertedIdentity, PreferredIdentity, RemotePartyId, Diversion, FirstCalled."
+                                description: "Field whose user, as it was received, replaces the current user part. Values: RequestUri, From, To, AssertedIdentity, PreferredIdentity, RemotePartyId, Diversion, FirstCalled."
                                 nullable: true
                                 type: string
                                 maxLength: 32
@@ -1663,7 +1663,7 @@ spec:
                                   - rule: self.upperAscii() in ['E164', 'INTERNATIONAL', 'NATIONAL']
                                     message: must be one of E164, International, National
                               prefixes:
-                                description: Prefixes of telephone numbers. Only the first entry that matches the number applies. User parts that are not numbers stay.
+                                description: Prefixes of telephone numbers.
                                 maxItems: 10000
                                 default: []
                                 nullable: true
@@ -1672,14 +1672,14 @@ spec:
                                   type: object
                                   properties:
                                     strip:
-                                      description: Prefix to remove, in quotes. Without it, all numbers match.
+                                      description: Prefix to remove, in quotes.
                                       pattern: ^[+*#0-9]*$
                                       maxLength: 32
                                       default: ""
                                       nullable: true
                                       type: string
                                     add:
-                                      description: Prefix to add instead, in quotes. `#` is sent as `%23`.
+                                      description: Prefix to add instead, in quotes.
                                       pattern: ^[+*#0-9]*$
                                       maxLength: 32
                                       default: ""
@@ -1701,7 +1701,7 @@ spec:
                                 x-kubernetes-int-or-string: true
                                 nullable: true
                               domain:
-                                description: Host name or address, instead of the given one and its port. A tel URI becomes a SIP URI.
+                                description: Host name or address, instead of the given one and its port.
                                 nullable: true
                                 type: string
                               removeParameters:
@@ -1714,7 +1714,7 @@ spec:
                                   maxLength: 64
                                   type: string
                               setParameters:
-                                description: URI parameters that are then added or replaced, such as `user=phone`. Only a SIP URI with a user part gets `user`.
+                                description: URI parameters that are then added or replaced, such as `user=phone`.
                                 maxItems: 16
                                 nullable: true
                                 type: array
@@ -1728,7 +1728,7 @@ spec:
                             type: object
                             properties:
                               copyFrom:
-                                description: "Field whose user, as it was received, replaces the current user part. A missing header is created. Only a transfer has `FirstCalled`. Values: RequestUri, From, To, AssertedIdentity, PreferredIdentity, RemotePartyId, Diversion, FirstCalled."
+                                description: "Field whose user, as it was received, replaces the current user part. Values: RequestUri, From, To, AssertedIdentity, PreferredIdentity, RemotePartyId, Diversion, FirstCalled."
                                 nullable: true
                                 type: string
                                 maxLength: 32
@@ -1744,7 +1744,7 @@ spec:
                                   - rule: self.upperAscii() in ['E164', 'INTERNATIONAL', 'NATIONAL']
                                     message: must be one of E164, International, National
                               prefixes:
-                                description: Prefixes of telephone numbers. Only the first entry that matches the number applies. User parts that are not numbers stay.
+                                description: Prefixes of telephone numbers.
                                 maxItems: 10000
                                 default: []
                                 nullable: true
@@ -1753,14 +1753,14 @@ spec:
                                   type: object
                                   properties:
                                     strip:
-                                      description: Prefix to remove, in quotes. Without it, all numbers match.
+                                      description: Prefix to remove, in quotes.
                                       pattern: ^[+*#0-9]*$
                                       maxLength: 32
                                       default: ""
                                       nullable: true
                                       type: string
                                     add:
-                                      description: Prefix to add instead, in quotes. `#` is sent as `%23`.
+                                      description: Prefix to add instead, in quotes.
                                       pattern: ^[+*#0-9]*$
                                       maxLength: 32
                                       default: ""
@@ -1782,7 +1782,7 @@ spec:
                                 x-kubernetes-int-or-string: true
                                 nullable: true
                               domain:
-                                description: Host name or address, instead of the given one and its port. A tel URI becomes a SIP URI.
+                                description: Host name or address, instead of the given one and its port.
                                 nullable: true
                                 type: string
                               removeParameters:
@@ -1795,7 +1795,7 @@ spec:
                                   maxLength: 64
                                   type: string
                               setParameters:
-                                description: URI parameters that are then added or replaced, such as `user=phone`. Only a SIP URI with a user part gets `user`.
+                                description: URI parameters that are then added or replaced, such as `user=phone`.
                                 maxItems: 16
                                 nullable: true
                                 type: array
@@ -2401,7 +2401,7 @@ spec:
                             type: object
                             properties:
                               copyFrom:
-                                description: "Field whose user, as it was received, replaces the current user part. A missing header is created. Only a transfer has `FirstCalled`. Values: RequestUri, From, To, AssertedIdentity, PreferredIdentity, RemotePartyId, Diversion, FirstCalled."
+                                description: "Field whose user, as it was received, replaces the current user part. Values: RequestUri, From, To, AssertedIdentity, PreferredIdentity, RemotePartyId, Diversion, FirstCalled."
                                 nullable: true
                                 type: string
                                 maxLength: 32
@@ -2417,7 +2417,7 @@ spec:
                                   - rule: self.upperAscii() in ['E164', 'INTERNATIONAL', 'NATIONAL']
                                     message: must be one of E164, International, National
                               prefixes:
-                                description: Prefixes of telephone numbers. Only the first entry that matches the number applies. User parts that are not numbers stay.
+                                description: Prefixes of telephone numbers.
                                 maxItems: 10000
                                 default: []
                                 nullable: true
@@ -2426,14 +2426,14 @@ spec:
                                   type: object
                                   properties:
                                     strip:
-                                      description: Prefix to remove, in quotes. Without it, all numbers match.
+                                      description: Prefix to remove, in quotes.
                                       pattern: ^[+*#0-9]*$
                                       maxLength: 32
                                       default: ""
                                       nullable: true
                                       type: string
                                     add:
-                                      description: Prefix to add instead, in quotes. `#` is sent as `%23`.
+                                      description: Prefix to add instead, in quotes.
                                       pattern: ^[+*#0-9]*$
                                       maxLength: 32
                                       default: ""
@@ -2455,7 +2455,7 @@ spec:
                                 x-kubernetes-int-or-string: true
                                 nullable: true
                               domain:
-                                description: Host name or address, instead of the given one and its port. A tel URI becomes a SIP URI.
+                                description: Host name or address, instead of the given one and its port.
                                 nullable: true
                                 type: string
                               removeParameters:
@@ -2468,7 +2468,7 @@ spec:
                                   maxLength: 64
                                   type: string
                               setParameters:
-                                description: URI parameters that are then added or replaced, such as `user=phone`. Only a SIP URI with a user part gets `user`.
+                                description: URI parameters that are then added or replaced, such as `user=phone`.
                                 maxItems: 16
                                 nullable: true
                                 type: array
@@ -2482,7 +2482,7 @@ spec:
                             type: object
                             properties:
                               copyFrom:
-                                description: "Field whose user, as it was received, replaces the current user part. A missing header is created. Only a transfer has `FirstCalled`. Values: RequestUri, From, To, AssertedIdentity, PreferredIdentity, RemotePartyId, Diversion, FirstCalled."
+                                description: "Field whose user, as it was received, replaces the current user part. Values: RequestUri, From, To, AssertedIdentity, PreferredIdentity, RemotePartyId, Diversion, FirstCalled."
                                 nullable: true
                                 type: string
                                 maxLength: 32
@@ -2498,7 +2498,7 @@ spec:
                                   - rule: self.upperAscii() in ['E164', 'INTERNATIONAL', 'NATIONAL']
                                     message: must be one of E164, International, National
                               prefixes:
-                                description: Prefixes of telephone numbers. Only the first entry that matches the number applies. User parts that are not numbers stay.
+                                description: Prefixes of telephone numbers.
                                 maxItems: 10000
                                 default: []
                                 nullable: true
@@ -2507,14 +2507,14 @@ spec:
                                   type: object
                                   properties:
                                     strip:
-                                      description: Prefix to remove, in quotes. Without it, all numbers match.
+                                      description: Prefix to remove, in quotes.
                                       pattern: ^[+*#0-9]*$
                                       maxLength: 32
                                       default: ""
                                       nullable: true
                                       type: string
                                     add:
-                                      description: Prefix to add instead, in quotes. `#` is sent as `%23`.
+                                      description: Prefix to add instead, in quotes.
                                       pattern: ^[+*#0-9]*$
                                       maxLength: 32
                                       default: ""
@@ -2536,7 +2536,7 @@ spec:
                                 x-kubernetes-int-or-string: true
                                 nullable: true
                               domain:
-                                description: Host name or address, instead of the given one and its port. A tel URI becomes a SIP URI.
+                                description: Host name or address, instead of the given one and its port.
                                 nullable: true
                                 type: string
                               removeParameters:
@@ -2549,7 +2549,7 @@ spec:
                                   maxLength: 64
                                   type: string
                               setParameters:
-                                description: URI parameters that are then added or replaced, such as `user=phone`. Only a SIP URI with a user part gets `user`.
+                                description: URI parameters that are then added or replaced, such as `user=phone`.
                                 maxItems: 16
                                 nullable: true
                                 type: array
@@ -2563,7 +2563,7 @@ spec:
                             type: object
                             properties:
                               copyFrom:
-                                description: "Field whose user, as it was received, replaces the current user part. A missing header is created. Only a transfer has `FirstCalled`. Values: RequestUri, From, To, AssertedIdentity, PreferredIdentity, RemotePartyId, Diversion, FirstCalled."
+                                description: "Field whose user, as it was received, replaces the current user part. Values: RequestUri, From, To, AssertedIdentity, PreferredIdentity, RemotePartyId, Diversion, FirstCalled."
                                 nullable: true
                                 type: string
                                 maxLength: 32
@@ -2579,7 +2579,7 @@ spec:
                                   - rule: self.upperAscii() in ['E164', 'INTERNATIONAL', 'NATIONAL']
                                     message: must be one of E164, International, National
                               prefixes:
-                                description: Prefixes of telephone numbers. Only the first entry that matches the number applies. User parts that are not numbers stay.
+                                description: Prefixes of telephone numbers.
                                 maxItems: 10000
                                 default: []
                                 nullable: true
@@ -2588,14 +2588,14 @@ spec:
                                   type: object
                                   properties:
                                     strip:
-                                      description: Prefix to remove, in quotes. Without it, all numbers match.
+                                      description: Prefix to remove, in quotes.
                                       pattern: ^[+*#0-9]*$
                                       maxLength: 32
                                       default: ""
                                       nullable: true
                                       type: string
                                     add:
-                                      description: Prefix to add instead, in quotes. `#` is sent as `%23`.
+                                      description: Prefix to add instead, in quotes.
                                       pattern: ^[+*#0-9]*$
                                       maxLength: 32
                                       default: ""
@@ -2617,7 +2617,7 @@ spec:
                                 x-kubernetes-int-or-string: true
                                 nullable: true
                               domain:
-                                description: Host name or address, instead of the given one and its port. A tel URI becomes a SIP URI.
+                                description: Host name or address, instead of the given one and its port.
                                 nullable: true
                                 type: string
                               removeParameters:
@@ -2630,7 +2630,7 @@ spec:
                                   maxLength: 64
                                   type: string
                               setParameters:
-                                description: URI parameters that are then added or replaced, such as `user=phone`. Only a SIP URI with a user part gets `user`.
+                                description: URI parameters that are then added or replaced, such as `user=phone`.
                                 maxItems: 16
                                 nullable: true
                                 type: array
@@ -2644,7 +2644,7 @@ spec:
                             type: object
                             properties:
                               copyFrom:
-                                description: "Field whose user, as it was received, replaces the current user part. A missing header is created. Only a transfer has `FirstCalled`. Values: RequestUri, From, To, AssertedIdentity, PreferredIdentity, RemotePartyId, Diversion, FirstCalled."
+                                description: "Field whose user, as it was received, replaces the current user part. Values: RequestUri, From, To, AssertedIdentity, PreferredIdentity, RemotePartyId, Diversion, FirstCalled."
                                 nullable: true
                                 type: string
                                 maxLength: 32
@@ -2660,7 +2660,7 @@ spec:
                                   - rule: self.upperAscii() in ['E164', 'INTERNATIONAL', 'NATIONAL']
                                     message: must be one of E164, International, National
                               prefixes:
-                                description: Prefixes of telephone numbers. Only the first entry that matches the number applies. User parts that are not numbers stay.
+                                description: Prefixes of telephone numbers.
                                 maxItems: 10000
                                 default: []
                                 nullable: true
@@ -2669,14 +2669,14 @@ spec:
                                   type: object
                                   properties:
                                     strip:
-                                      description: Prefix to remove, in quotes. Without it, all numbers match.
+                                      description: Prefix to remove, in quotes.
                                       pattern: ^[+*#0-9]*$
                                       maxLength: 32
                                       default: ""
                                       nullable: true
                                       type: string
                                     add:
-                                      description: Prefix to add instead, in quotes. `#` is sent as `%23`.
+                                      description: Prefix to add instead, in quotes.
                                       pattern: ^[+*#0-9]*$
                                       maxLength: 32
                                       default: ""
@@ -2698,7 +2698,7 @@ spec:
                                 x-kubernetes-int-or-string: true
                                 nullable: true
                               domain:
-                                description: Host name or address, instead of the given one and its port. A tel URI becomes a SIP URI.
+                                description: Host name or address, instead of the given one and its port.
                                 nullable: true
                                 type: string
                               removeParameters:
@@ -2711,7 +2711,7 @@ spec:
                                   maxLength: 64
                                   type: string
                               setParameters:
-                                description: URI parameters that are then added or replaced, such as `user=phone`. Only a SIP URI with a user part gets `user`.
+                                description: URI parameters that are then added or replaced, such as `user=phone`.
                                 maxItems: 16
                                 nullable: true
                                 type: array
@@ -2725,7 +2725,7 @@ spec:
                             type: object
                             properties:
                               copyFrom:
-                                description: "Field whose user, as it was received, replaces the current user part. A missing header is created. Only a transfer has `FirstCalled`. Values: RequestUri, From, To, AssertedIdentity, PreferredIdentity, RemotePartyId, Diversion, FirstCalled."
+                                description: "Field whose user, as it was received, replaces the current user part. Values: RequestUri, From, To, AssertedIdentity, PreferredIdentity, RemotePartyId, Diversion, FirstCalled."
                                 nullable: true
                                 type: string
                                 maxLength: 32
@@ -2741,7 +2741,7 @@ spec:
                                   - rule: self.upperAscii() in ['E164', 'INTERNATIONAL', 'NATIONAL']
                                     message: must be one of E164, International, National
                               prefixes:
-                                description: Prefixes of telephone numbers. Only the first entry that matches the number applies. User parts that are not numbers stay.
+                                description: Prefixes of telephone numbers.
                                 maxItems: 10000
                                 default: []
                                 nullable: true
@@ -2750,14 +2750,14 @@ spec:
                                   type: object
                                   properties:
                                     strip:
-                                      description: Prefix to remove, in quotes. Without it, all numbers match.
+                                      description: Prefix to remove, in quotes.
                                       pattern: ^[+*#0-9]*$
                                       maxLength: 32
                                       default: ""
                                       nullable: true
                                       type: string
                                     add:
-                                      description: Prefix to add instead, in quotes. `#` is sent as `%23`.
+                                      description: Prefix to add instead, in quotes.
                                       pattern: ^[+*#0-9]*$
                                       maxLength: 32
                                       default: ""
@@ -2779,7 +2779,7 @@ spec:
                                 x-kubernetes-int-or-string: true
                                 nullable: true
                               domain:
-                                description: Host name or address, instead of the given one and its port. A tel URI becomes a SIP URI.
+                                description: Host name or address, instead of the given one and its port.
                                 nullable: true
                                 type: string
                               removeParameters:
@@ -2792,7 +2792,7 @@ spec:
                                   maxLength: 64
                                   type: string
                               setParameters:
-                                description: URI parameters that are then added or replaced, such as `user=phone`. Only a SIP URI with a user part gets `user`.
+                                description: URI parameters that are then added or replaced, such as `user=phone`.
                                 maxItems: 16
                                 nullable: true
                                 type: array
@@ -2806,7 +2806,7 @@ spec:
                             type: object
                             properties:
                               copyFrom:
-                                description: "Field whose user, as it was received, replaces the current user part. A missing header is created. Only a transfer has `FirstCalled`. Values: RequestUri, From, To, AssertedIdentity, PreferredIdentity, RemotePartyId, Diversion, FirstCalled."
+                                description: "Field whose user, as it was received, replaces the current user part. Values: RequestUri, From, To, AssertedIdentity, PreferredIdentity, RemotePartyId, Diversion, FirstCalled."
                                 nullable: true
                                 type: string
                                 maxLength: 32
@@ -2822,7 +2822,7 @@ spec:
                                   - rule: self.upperAscii() in ['E164', 'INTERNATIONAL', 'NATIONAL']
                                     message: must be one of E164, International, National
                               prefixes:
-                                description: Prefixes of telephone numbers. Only the first entry that matches the number applies. User parts that are not numbers stay.
+                                description: Prefixes of telephone numbers.
                                 maxItems: 10000
                                 default: []
                                 nullable: true
@@ -2831,14 +2831,14 @@ spec:
                                   type: object
                                   properties:
                                     strip:
-                                      description: Prefix to remove, in quotes. Without it, all numbers match.
+                                      description: Prefix to remove, in quotes.
                                       pattern: ^[+*#0-9]*$
                                       maxLength: 32
                                       default: ""
                                       nullable: true
                                       type: string
                                     add:
-                                      description: Prefix to add instead, in quotes. `#` is sent as `%23`.
+                                      description: Prefix to add instead, in quotes.
                                       pattern: ^[+*#0-9]*$
                                       maxLength: 32
                                       default: ""
@@ -2860,7 +2860,7 @@ spec:
                                 x-kubernetes-int-or-string: true
                                 nullable: true
                               domain:
-                                description: Host name or address, instead of the given one and its port. A tel URI becomes a SIP URI.
+                                description: Host name or address, instead of the given one and its port.
                                 nullable: true
                                 type: string
                               removeParameters:
@@ -2873,7 +2873,7 @@ spec:
                                   maxLength: 64
                                   type: string
                               setParameters:
-                                description: URI parameters that are then added or replaced, such as `user=phone`. Only a SIP URI with a user part gets `user`.
+                                description: URI parameters that are then added or replaced, such as `user=phone`.
                                 maxItems: 16
                                 nullable: true
                                 type: array
@@ -2887,7 +2887,7 @@ spec:
                             type: object
                             properties:
                               copyFrom:
-                                description: "Field whose user, as it was received, replaces the current user part. A missing header is created. Only a transfer has `FirstCalled`. Values: RequestUri, From, To, AssertedIdentity, PreferredIdentity, RemotePartyId, Diversion, FirstCalled."
+                                description: "Field whose user, as it was received, replaces the current user part. Values: RequestUri, From, To, AssertedIdentity, PreferredIdentity, RemotePartyId, Diversion, FirstCalled."
                                 nullable: true
                                 type: string
                                 maxLength: 32
@@ -2903,7 +2903,7 @@ spec:
                                   - rule: self.upperAscii() in ['E164', 'INTERNATIONAL', 'NATIONAL']
                                     message: must be one of E164, International, National
                               prefixes:
-                                description: Prefixes of telephone numbers. Only the first entry that matches the number applies. User parts that are not numbers stay.
+                                description: Prefixes of telephone numbers.
                                 maxItems: 10000
                                 default: []
                                 nullable: true
@@ -2912,14 +2912,14 @@ spec:
                                   type: object
                                   properties:
                                     strip:
-                                      description: Prefix to remove, in quotes. Without it, all numbers match.
+                                      description: Prefix to remove, in quotes.
                                       pattern: ^[+*#0-9]*$
                                       maxLength: 32
                                       default: ""
                                       nullable: true
                                       type: string
                                     add:
-                                      description: Prefix to add instead, in quotes. `#` is sent as `%23`.
+                                      description: Prefix to add instead, in quotes.
                                       pattern: ^[+*#0-9]*$
                                       maxLength: 32
                                       default: ""
@@ -2941,7 +2941,7 @@ spec:
                                 x-kubernetes-int-or-string: true
                                 nullable: true
                               domain:
-                                description: Host name or address, instead of the given one and its port. A tel URI becomes a SIP URI.
+                                description: Host name or address, instead of the given one and its port.
                                 nullable: true
                                 type: string
                               removeParameters:
@@ -2954,7 +2954,7 @@ spec:
                                   maxLength: 64
                                   type: string
                               setParameters:
-                                description: URI parameters that are then added or replaced, such as `user=phone`. Only a SIP URI with a user part gets `user`.
+                                description: URI parameters that are then added or replaced, such as `user=phone`.
                                 maxItems: 16
                                 nullable: true
                                 type: array

@@ -98,15 +98,25 @@ export function caseless(schema: StructuralSchema): StructuralSchema {
   };
 }
 
-/** Appends bounds and defaults to the descriptions: `kubectl explain` does not show them otherwise. */
-export function explained(schema: StructuralSchema): StructuralSchema {
-  const { description, properties, items } = schema;
-  return {
-    ...schema,
-    ...(description !== undefined && { description: description + boundsText(schema) }),
-    ...(items !== undefined && { items: explained(items) }),
-    ...(properties !== undefined && { properties: mapValues(properties, explained) }),
+/**
+ * Appends bounds and defaults to the descriptions: `kubectl explain` does not show them otherwise. From its third use on, a
+ * description has only its first sentence, since the whole definition has to fit into an annotation.
+ */
+export function explained(whole: StructuralSchema): StructuralSchema {
+  const uses = new Map<string, number>();
+  const explain = (schema: StructuralSchema): StructuralSchema => {
+    const { description = '', properties, items } = schema;
+    const count = (uses.get(description) ?? 0) + 1;
+    uses.set(description, count);
+    const text = count > 2 ? description.replace(/(?<=\.) [A-Z`].*/s, '') : description;
+    return {
+      ...schema,
+      ...(text !== '' && { description: text + boundsText(schema) }),
+      ...(items !== undefined && { items: explain(items) }),
+      ...(properties !== undefined && { properties: mapValues(properties, explain) }),
+    };
   };
+  return explain(whole);
 }
 
 /** Removes the defaults, and drops empty values: the API server must not add fields to a status. */

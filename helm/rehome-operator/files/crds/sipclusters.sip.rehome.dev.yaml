@@ -1385,7 +1385,7 @@ spec:
                             type: object
                             properties:
                               copyFrom:
-                                description: "Field whose user, as it was received, replaces the current user part. A missing header is created. Only a transfer has `FirstCalled`. Values: RequestUri, From, To, AssertedIdentity, PreferredIdentity, RemotePartyId, Diversion, FirstCalled."
+                                description: "Field whose user, as it was received, replaces the current user part. Values: RequestUri, From, To, AssertedIdentity, PreferredIdentity, RemotePartyId, Diversion, FirstCalled."
                                 nullable: true
                                 type: string
                                 maxLength: 32
@@ -1401,7 +1401,7 @@ spec:
                                   - rule: self.upperAscii() in ['E164', 'INTERNATIONAL', 'NATIONAL']
                                     message: must be one of E164, International, National
                               prefixes:
-                                description: Prefixes of telephone numbers. Only the first entry that matches the number applies. User parts that are not numbers stay.
+                                description: Prefixes of telephone numbers.
                                 maxItems: 10000
                                 default: []
                                 nullable: true
@@ -1410,14 +1410,14 @@ spec:
                                   type: object
                                   properties:
                                     strip:
-                                      description: Prefix to remove, in quotes. Without it, all numbers match.
+                                      description: Prefix to remove, in quotes.
                                       pattern: ^[+*#0-9]*$
                                       maxLength: 32
                                       default: ""
                                       nullable: true
                                       type: string
                                     add:
-                                      description: Prefix to add instead, in quotes. `#` is sent as `%23`.
+                                      description: Prefix to add instead, in quotes.
                                       pattern: ^[+*#0-9]*$
                                       maxLength: 32
                                       default: ""
@@ -1439,7 +1439,7 @@ spec:
                                 x-kubernetes-int-or-string: true
                                 nullable: true
                               domain:
-                                description: Host name or address, instead of the given one and its port. A tel URI becomes a SIP URI.
+                                description: Host name or address, instead of the given one and its port.
                                 nullable: true
                                 type: string
                               removeParameters:
@@ -1452,7 +1452,7 @@ spec:
                                   maxLength: 64
                                   type: string
                               setParameters:
-                                description: URI parameters that are then added or replaced, such as `user=phone`. Only a SIP URI with a user part gets `user`.
+                                description: URI parameters that are then added or replaced, such as `user=phone`.
                                 maxItems: 16
                                 nullable: true
                                 type: array
@@ -1466,7 +1466,7 @@ spec:
                             type: object
                             properties:
                               copyFrom:
-                                description: "Field whose user, as it was received, replaces the current user part. A missing header is created. Only a transfer has `FirstCalled`. Values: RequestUri, From, To, AssertedIdentity, PreferredIdentity, RemotePartyId, Diversion, FirstCalled."
+                                description: "Field whose user, as it was received, replaces the current user part. Values: RequestUri, From, To, AssertedIdentity, PreferredIdentity, RemotePartyId, Diversion, FirstCalled."
                                 nullable: true
                                 type: string
                                 maxLength: 32
@@ -1482,7 +1482,7 @@ spec:
                                   - rule: self.upperAscii() in ['E164', 'INTERNATIONAL', 'NATIONAL']
                                     message: must be one of E164, International, National
                               prefixes:
-                                description: Prefixes of telephone numbers. Only the first entry that matches the number applies. User parts that are not numbers stay.
+                                description: Prefixes of telephone numbers.
                                 maxItems: 10000
                                 default: []
                                 nullable: true
@@ -1491,14 +1491,14 @@ spec:
                                   type: object
                                   properties:
                                     strip:
-                                      description: Prefix to remove, in quotes. Without it, all numbers match.
+                                      description: Prefix to remove, in quotes.
                                       pattern: ^[+*#0-9]*$
                                       maxLength: 32
                                       default: ""
                                       nullable: true
                                       type: string
                                     add:
-                                      description: Prefix to add instead, in quotes. `#` is sent as `%23`.
+                                      description: Prefix to add instead, in quotes.
                                       pattern: ^[+*#0-9]*$
                                       maxLength: 32
                                       default: ""
@@ -1520,7 +1520,7 @@ spec:
                                 x-kubernetes-int-or-string: true
                                 nullable: true
                               domain:
-                                description: Host name or address, instead of the given one and its port. A tel URI becomes a SIP URI.
+                                description: Host name or address, instead of the given one and its port.
                                 nullable: true
                                 type: string
                               removeParameters:
@@ -1533,7 +1533,7 @@ spec:
                                   maxLength: 64
                                   type: string
                               setParameters:
-                                description: URI parameters that are then added or replaced, such as `user=phone`. Only a SIP URI with a user part gets `user`.
+                                description: URI parameters that are then added or replaced, such as `user=phone`.
                                 maxItems: 16
                                 nullable: true
                                 type: array
@@ -1547,7 +1547,7 @@ spec:
                             type: object
                             properties:
                               copyFrom:
-                                description: "Field whose user, as it was received, replaces the current user part. A missing header is created. Only a transfer has `FirstCalled`. Values: RequestUri, From, To, AssertedIdentity, PreferredIdentity, RemotePartyId, Diversion, FirstCalled."
+                                description: "Field whose user, as it was received, replaces the current user part. Values: RequestUri, From, To, AssertedIdentity, PreferredIdentity, RemotePartyId, Diversion, FirstCalled."
                                 nullable: true
                                 type: string
                                 maxLength: 32
@@ -1563,7 +1563,7 @@ spec:
                                   - rule: self.upperAscii() in ['E164', 'INTERNATIONAL', 'NATIONAL']
                                     message: must be one of E164, International, National
                               prefixes:
-                                description: Prefixes of telephone numbers. Only the first entry that matches the number applies. User parts that are not numbers stay.
+                                description: Prefixes of telephone numbers.
                                 maxItems: 10000
                                 default: []
                                 nullable: true
@@ -1572,14 +1572,14 @@ spec:
                                   type: object
                                   properties:
                                     strip:
-                                      description: Prefix to remove, in quotes. Without it, all numbers match.
+                                      description: Prefix to remove, in quotes.
                                       pattern: ^[+*#0-9]*$
                                       maxLength: 32
                                       default: ""
                                       nullable: true
                                       type: string
                                     add:
-                                      description: Prefix to add instead, in quotes. `#` is sent as `%23`.
+                                      description: Prefix to add instead, in quotes.
                                       pattern: ^[+*#0-9]*$
                                       maxLength: 32
                                       default: ""
@@ -1601,7 +1601,7 @@ spec:
                                 x-kubernetes-int-or-string: true
                                 nullable: true
                               domain:
-                                description: Host name or address, instead of the given one and its port. A tel URI becomes a SIP URI.
+                                description: Host name or address, instead of the given one and its port.
                                 nullable: true
                                 type: string
                               removeParameters:
@@ -1614,7 +1614,7 @@ spec:
                                   maxLength: 64
                                   type: string
                               setParameters:
-                                description: URI parameters that are then added or replaced, such as `user=phone`. Only a SIP URI with a user part gets `user`.
+                                description: URI parameters that are then added or replaced, such as `user=phone`.
                                 maxItems: 16
                                 nullable: true
                                 type: array
@@ -1628,7 +1628,7 @@ spec:
                             type: object
                             properties:
                               copyFrom:
-                                description: "Field whose user, as it was received, replaces the current user part. A missing header is created. Only a transfer has `FirstCalled`. Values: RequestUri, From, To, AssertedIdentity, PreferredIdentity, RemotePartyId, Diversion, FirstCalled."
+                                description: "Field whose user, as it was received, replaces the current user part. Values: RequestUri, From, To, AssertedIdentity, PreferredIdentity, RemotePartyId, Diversion, FirstCalled."
                                 nullable: true
                                 type: string
                                 maxLength: 32
@@ -1644,7 +1644,7 @@ spec:
                                   - rule: self.upperAscii() in ['E164', 'INTERNATIONAL', 'NATIONAL']
                                     message: must be one of E164, International, National
                               prefixes:
-                                description: Prefixes of telephone numbers. Only the first entry that matches the number applies. User parts that are not numbers stay.
+                                description: Prefixes of telephone numbers.
                                 maxItems: 10000
                                 default: []
                                 nullable: true
@@ -1653,14 +1653,14 @@ spec:
                                   type: object
                                   properties:
                                     strip:
-                                      description: Prefix to remove, in quotes. Without it, all numbers match.
+                                      description: Prefix to remove, in quotes.
                                       pattern: ^[+*#0-9]*$
                                       maxLength: 32
                                       default: ""
                                       nullable: true
                                       type: string
                                     add:
-                                      description: Prefix to add instead, in quotes. `#` is sent as `%23`.
+                                      description: Prefix to add instead, in quotes.
                                       pattern: ^[+*#0-9]*$
                                       maxLength: 32
                                       default: ""
@@ -1682,7 +1682,7 @@ spec:
                                 x-kubernetes-int-or-string: true
                                 nullable: true
                               domain:
-                                description: Host name or address, instead of the given one and its port. A tel URI becomes a SIP URI.
+                                description: Host name or address, instead of the given one and its port.
                                 nullable: true
                                 type: string
                               removeParameters:
@@ -1695,7 +1695,7 @@ spec:
                                   maxLength: 64
                                   type: string
                               setParameters:
-                                description: URI parameters that are then added or replaced, such as `user=phone`. Only a SIP URI with a user part gets `user`.
+                                description: URI parameters that are then added or replaced, such as `user=phone`.
                                 maxItems: 16
                                 nullable: true
                                 type: array
@@ -1709,7 +1709,7 @@ spec:
                             type: object
                             properties:
                               copyFrom:
-                                description: "Field whose user, as it was received, replaces the current user part. A missing header is created. Only a transfer has `FirstCalled`. Values: RequestUri, From, To, AssertedIdentity, PreferredIdentity, RemotePartyId, Diversion, FirstCalled."
+                                description: "Field whose user, as it was received, replaces the current user part. Values: RequestUri, From, To, AssertedIdentity, PreferredIdentity, RemotePartyId, Diversion, FirstCalled."
                                 nullable: true
                                 type: string
                                 maxLength: 32
@@ -1725,7 +1725,7 @@ spec:
                                   - rule: self.upperAscii() in ['E164', 'INTERNATIONAL', 'NATIONAL']
                                     message: must be one of E164, International, National
                               prefixes:
-                                description: Prefixes of telephone numbers. Only the first entry that matches the number applies. User parts that are not numbers stay.
+                                description: Prefixes of telephone numbers.
                                 maxItems: 10000
                                 default: []
                                 nullable: true
@@ -1734,14 +1734,14 @@ spec:
                                   type: object
                                   properties:
                                     strip:
-                                      description: Prefix to remove, in quotes. Without it, all numbers match.
+                                      description: Prefix to remove, in quotes.
                                       pattern: ^[+*#0-9]*$
                                       maxLength: 32
                                       default: ""
                                       nullable: true
                                       type: string
                                     add:
-                                      description: Prefix to add instead, in quotes. `#` is sent as `%23`.
+                                      description: Prefix to add instead, in quotes.
                                       pattern: ^[+*#0-9]*$
                                       maxLength: 32
                                       default: ""
@@ -1763,7 +1763,7 @@ spec:
                                 x-kubernetes-int-or-string: true
                                 nullable: true
                               domain:
-                                description: Host name or address, instead of the given one and its port. A tel URI becomes a SIP URI.
+                                description: Host name or address, instead of the given one and its port.
                                 nullable: true
                                 type: string
                               removeParameters:
@@ -1776,7 +1776,7 @@ spec:
                                   maxLength: 64
                                   type: string
                               setParameters:
-                                description: URI parameters that are then added or replaced, such as `user=phone`. Only a SIP URI with a user part gets `user`.
+                                description: URI parameters that are then added or replaced, such as `user=phone`.
                                 maxItems: 16
                                 nullable: true
                                 type: array
@@ -2382,7 +2382,7 @@ spec:
                             type: object
                             properties:
                               copyFrom:
-                                description: "Field whose user, as it was received, replaces the current user part. A missing header is created. Only a transfer has `FirstCalled`. Values: RequestUri, From, To, AssertedIdentity, PreferredIdentity, RemotePartyId, Diversion, FirstCalled."
+                                description: "Field whose user, as it was received, replaces the current user part. Values: RequestUri, From, To, AssertedIdentity, PreferredIdentity, RemotePartyId, Diversion, FirstCalled."
                                 nullable: true
                                 type: string
                                 maxLength: 32
@@ -2398,7 +2398,7 @@ spec:
                                   - rule: self.upperAscii() in ['E164', 'INTERNATIONAL', 'NATIONAL']
                                     message: must be one of E164, International, National
                               prefixes:
-                                description: Prefixes of telephone numbers. Only the first entry that matches the number applies. User parts that are not numbers stay.
+                                description: Prefixes of telephone numbers.
                                 maxItems: 10000
                                 default: []
                                 nullable: true
@@ -2407,14 +2407,14 @@ spec:
                                   type: object
                                   properties:
                                     strip:
-                                      description: Prefix to remove, in quotes. Without it, all numbers match.
+                                      description: Prefix to remove, in quotes.
                                       pattern: ^[+*#0-9]*$
                                       maxLength: 32
                                       default: ""
                                       nullable: true
                                       type: string
                                     add:
-                                      description: Prefix to add instead, in quotes. `#` is sent as `%23`.
+                                      description: Prefix to add instead, in quotes.
                                       pattern: ^[+*#0-9]*$
                                       maxLength: 32
                                       default: ""
@@ -2436,7 +2436,7 @@ spec:
                                 x-kubernetes-int-or-string: true
                                 nullable: true
                               domain:
-                                description: Host name or address, instead of the given one and its port. A tel URI becomes a SIP URI.
+                                description: Host name or address, instead of the given one and its port.
                                 nullable: true
                                 type: string
                               removeParameters:
@@ -2449,7 +2449,7 @@ spec:
                                   maxLength: 64
                                   type: string
                               setParameters:
-                                description: URI parameters that are then added or replaced, such as `user=phone`. Only a SIP URI with a user part gets `user`.
+                                description: URI parameters that are then added or replaced, such as `user=phone`.
                                 maxItems: 16
                                 nullable: true
                                 type: array
@@ -2463,7 +2463,7 @@ spec:
                             type: object
                             properties:
                               copyFrom:
-                                description: "Field whose user, as it was received, replaces the current user part. A missing header is created. Only a transfer has `FirstCalled`. Values: RequestUri, From, To, AssertedIdentity, PreferredIdentity, RemotePartyId, Diversion, FirstCalled."
+                                description: "Field whose user, as it was received, replaces the current user part. Values: RequestUri, From, To, AssertedIdentity, PreferredIdentity, RemotePartyId, Diversion, FirstCalled."
                                 nullable: true
                                 type: string
                                 maxLength: 32
@@ -2479,7 +2479,7 @@ spec:
                                   - rule: self.upperAscii() in ['E164', 'INTERNATIONAL', 'NATIONAL']
                                     message: must be one of E164, International, National
                               prefixes:
-                                description: Prefixes of telephone numbers. Only the first entry that matches the number applies. User parts that are not numbers stay.
+                                description: Prefixes of telephone numbers.
                                 maxItems: 10000
                                 default: []
                                 nullable: true
@@ -2488,14 +2488,14 @@ spec:
                                   type: object
                                   properties:
                                     strip:
-                                      description: Prefix to remove, in quotes. Without it, all numbers match.
+                                      description: Prefix to remove, in quotes.
                                       pattern: ^[+*#0-9]*$
                                       maxLength: 32
                                       default: ""
                                       nullable: true
                                       type: string
                                     add:
-                                      description: Prefix to add instead, in quotes. `#` is sent as `%23`.
+                                      description: Prefix to add instead, in quotes.
                                       pattern: ^[+*#0-9]*$
                                       maxLength: 32
                                       default: ""
@@ -2517,7 +2517,7 @@ spec:
                                 x-kubernetes-int-or-string: true
                                 nullable: true
                               domain:
-                                description: Host name or address, instead of the given one and its port. A tel URI becomes a SIP URI.
+                                description: Host name or address, instead of the given one and its port.
                                 nullable: true
                                 type: string
                               removeParameters:
@@ -2530,7 +2530,7 @@ spec:
                                   maxLength: 64
                                   type: string
                               setParameters:
-                                description: URI parameters that are then added or replaced, such as `user=phone`. Only a SIP URI with a user part gets `user`.
+                                description: URI parameters that are then added or replaced, such as `user=phone`.
                                 maxItems: 16
                                 nullable: true
                                 type: array
@@ -2544,7 +2544,7 @@ spec:
                             type: object
                             properties:
                               copyFrom:
-                                description: "Field whose user, as it was received, replaces the current user part. A missing header is created. Only a transfer has `FirstCalled`. Values: RequestUri, From, To, AssertedIdentity, PreferredIdentity, RemotePartyId, Diversion, FirstCalled."
+                                description: "Field whose user, as it was received, replaces the current user part. Values: RequestUri, From, To, AssertedIdentity, PreferredIdentity, RemotePartyId, Diversion, FirstCalled."
                                 nullable: true
                                 type: string
                                 maxLength: 32
@@ -2560,7 +2560,7 @@ spec:
                                   - rule: self.upperAscii() in ['E164', 'INTERNATIONAL', 'NATIONAL']
                                     message: must be one of E164, International, National
                               prefixes:
-                                description: Prefixes of telephone numbers. Only the first entry that matches the number applies. User parts that are not numbers stay.
+                                description: Prefixes of telephone numbers.
                                 maxItems: 10000
                                 default: []
                                 nullable: true
@@ -2569,14 +2569,14 @@ spec:
                                   type: object
                                   properties:
                                     strip:
-                                      description: Prefix to remove, in quotes. Without it, all numbers match.
+                                      description: Prefix to remove, in quotes.
                                       pattern: ^[+*#0-9]*$
                                       maxLength: 32
                                       default: ""
                                       nullable: true
                                       type: string
                                     add:
-                                      description: Prefix to add instead, in quotes. `#` is sent as `%23`.
+                                      description: Prefix to add instead, in quotes.
                                       pattern: ^[+*#0-9]*$
                                       maxLength: 32
                                       default: ""
@@ -2598,7 +2598,7 @@ spec:
                                 x-kubernetes-int-or-string: true
                                 nullable: true
                               domain:
-                                description: Host name or address, instead of the given one and its port. A tel URI becomes a SIP URI.
+                                description: Host name or address, instead of the given one and its port.
                                 nullable: true
                                 type: string
                               removeParameters:
@@ -2611,7 +2611,7 @@ spec:
                                   maxLength: 64
                                   type: string
                               setParameters:
-                                description: URI parameters that are then added or replaced, such as `user=phone`. Only a SIP URI with a user part gets `user`.
+                                description: URI parameters that are then added or replaced, such as `user=phone`.
                                 maxItems: 16
                                 nullable: true
                                 type: array
@@ -2625,7 +2625,7 @@ spec:
                             type: object
                             properties:
                               copyFrom:
-                                description: "Field whose user, as it was received, replaces the current user part. A missing header is created. Only a transfer has `FirstCalled`. Values: RequestUri, From, To, AssertedIdentity, PreferredIdentity, RemotePartyId, Diversion, FirstCalled."
+                                description: "Field whose user, as it was received, replaces the current user part. Values: RequestUri, From, To, AssertedIdentity, PreferredIdentity, RemotePartyId, Diversion, FirstCalled."
                                 nullable: true
                                 type: string
                                 maxLength: 32
@@ -2641,7 +2641,7 @@ spec:
                                   - rule: self.upperAscii() in ['E164', 'INTERNATIONAL', 'NATIONAL']
                                     message: must be one of E164, International, National
                               prefixes:
-                                description: Prefixes of telephone numbers. Only the first entry that matches the number applies. User parts that are not numbers stay.
+                                description: Prefixes of telephone numbers.
                                 maxItems: 10000
                                 default: []
                                 nullable: true
@@ -2650,14 +2650,14 @@ spec:
                                   type: object
                                   properties:
                                     strip:
-                                      description: Prefix to remove, in quotes. Without it, all numbers match.
+                                      description: Prefix to remove, in quotes.
                                       pattern: ^[+*#0-9]*$
                                       maxLength: 32
                                       default: ""
                                       nullable: true
                                       type: string
                                     add:
-                                      description: Prefix to add instead, in quotes. `#` is sent as `%23`.
+                                      description: Prefix to add instead, in quotes.
                                       pattern: ^[+*#0-9]*$
                                       maxLength: 32
                                       default: ""
@@ -2679,7 +2679,7 @@ spec:
                                 x-kubernetes-int-or-string: true
                                 nullable: true
                               domain:
-                                description: Host name or address, instead of the given one and its port. A tel URI becomes a SIP URI.
+                                description: Host name or address, instead of the given one and its port.
                                 nullable: true
                                 type: string
                               removeParameters:
@@ -2692,7 +2692,7 @@ spec:
                                   maxLength: 64
                                   type: string
                               setParameters:
-                                description: URI parameters that are then added or replaced, such as `user=phone`. Only a SIP URI with a user part gets `user`.
+                                description: URI parameters that are then added or replaced, such as `user=phone`.
                                 maxItems: 16
                                 nullable: true
                                 type: array
@@ -2706,7 +2706,7 @@ spec:
                             type: object
                             properties:
                               copyFrom:
-                                description: "Field whose user, as it was received, replaces the current user part. A missing header is created. Only a transfer has `FirstCalled`. Values: RequestUri, From, To, AssertedIdentity, PreferredIdentity, RemotePartyId, Diversion, FirstCalled."
+                                description: "Field whose user, as it was received, replaces the current user part. Values: RequestUri, From, To, AssertedIdentity, PreferredIdentity, RemotePartyId, Diversion, FirstCalled."
                                 nullable: true
                                 type: string
                                 maxLength: 32
@@ -2722,7 +2722,7 @@ spec:
                                   - rule: self.upperAscii() in ['E164', 'INTERNATIONAL', 'NATIONAL']
                                     message: must be one of E164, International, National
                               prefixes:
-                                description: Prefixes of telephone numbers. Only the first entry that matches the number applies. User parts that are not numbers stay.
+                                description: Prefixes of telephone numbers.
                                 maxItems: 10000
                                 default: []
                                 nullable: true
@@ -2731,14 +2731,14 @@ spec:
                                   type: object
                                   properties:
                                     strip:
-                                      description: Prefix to remove, in quotes. Without it, all numbers match.
+                                      description: Prefix to remove, in quotes.
                                       pattern: ^[+*#0-9]*$
                                       maxLength: 32
                                       default: ""
                                       nullable: true
                                       type: string
                                     add:
-                                      description: Prefix to add instead, in quotes. `#` is sent as `%23`.
+                                      description: Prefix to add instead, in quotes.
                                       pattern: ^[+*#0-9]*$
                                       maxLength: 32
                                       default: ""
@@ -2760,7 +2760,7 @@ spec:
                                 x-kubernetes-int-or-string: true
                                 nullable: true
                               domain:
-                                description: Host name or address, instead of the given one and its port. A tel URI becomes a SIP URI.
+                                description: Host name or address, instead of the given one and its port.
                                 nullable: true
                                 type: string
                               removeParameters:
@@ -2773,7 +2773,7 @@ spec:
                                   maxLength: 64
                                   type: string
                               setParameters:
-                                description: URI parameters that are then added or replaced, such as `user=phone`. Only a SIP URI with a user part gets `user`.
+                                description: URI parameters that are then added or replaced, such as `user=phone`.
                                 maxItems: 16
                                 nullable: true
                                 type: array
@@ -2787,7 +2787,7 @@ spec:
                             type: object
                             properties:
                               copyFrom:
-                                description: "Field whose user, as it was received, replaces the current user part. A missing header is created. Only a transfer has `FirstCalled`. Values: RequestUri, From, To, AssertedIdentity, PreferredIdentity, RemotePartyId, Diversion, FirstCalled."
+                                description: "Field whose user, as it was received, replaces the current user part. Values: RequestUri, From, To, AssertedIdentity, PreferredIdentity, RemotePartyId, Diversion, FirstCalled."
                                 nullable: true
                                 type: string
                                 maxLength: 32
@@ -2803,7 +2803,7 @@ spec:
                                   - rule: self.upperAscii() in ['E164', 'INTERNATIONAL', 'NATIONAL']
                                     message: must be one of E164, International, National
                               prefixes:
-                                description: Prefixes of telephone numbers. Only the first entry that matches the number applies. User parts that are not numbers stay.
+                                description: Prefixes of telephone numbers.
                                 maxItems: 10000
                                 default: []
                                 nullable: true
@@ -2812,14 +2812,14 @@ spec:
                                   type: object
                                   properties:
                                     strip:
-                                      description: Prefix to remove, in quotes. Without it, all numbers match.
+                                      description: Prefix to remove, in quotes.
                                       pattern: ^[+*#0-9]*$
                                       maxLength: 32
                                       default: ""
                                       nullable: true
                                       type: string
                                     add:
-                                      description: Prefix to add instead, in quotes. `#` is sent as `%23`.
+                                      description: Prefix to add instead, in quotes.
                                       pattern: ^[+*#0-9]*$
                                       maxLength: 32
                                       default: ""
@@ -2841,7 +2841,7 @@ spec:
                                 x-kubernetes-int-or-string: true
                                 nullable: true
                               domain:
-                                description: Host name or address, instead of the given one and its port. A tel URI becomes a SIP URI.
+                                description: Host name or address, instead of the given one and its port.
                                 nullable: true
                                 type: string
                               removeParameters:
@@ -2854,7 +2854,7 @@ spec:
                                   maxLength: 64
                                   type: string
                               setParameters:
-                                description: URI parameters that are then added or replaced, such as `user=phone`. Only a SIP URI with a user part gets `user`.
+                                description: URI parameters that are then added or replaced, such as `user=phone`.
                                 maxItems: 16
                                 nullable: true
                                 type: array
@@ -2868,7 +2868,7 @@ spec:
                             type: object
                             properties:
                               copyFrom:
-                                description: "Field whose user, as it was received, replaces the current user part. A missing header is created. Only a transfer has `FirstCalled`. Values: RequestUri, From, To, AssertedIdentity, PreferredIdentity, RemotePartyId, Diversion, FirstCalled."
+                                description: "Field whose user, as it was received, replaces the current user part. Values: RequestUri, From, To, AssertedIdentity, PreferredIdentity, RemotePartyId, Diversion, FirstCalled."
                                 nullable: true
                                 type: string
                                 maxLength: 32
@@ -2884,7 +2884,7 @@ spec:
                                   - rule: self.upperAscii() in ['E164', 'INTERNATIONAL', 'NATIONAL']
                                     message: must be one of E164, International, National
                               prefixes:
-                                description: Prefixes of telephone numbers. Only the first entry that matches the number applies. User parts that are not numbers stay.
+                                description: Prefixes of telephone numbers.
                                 maxItems: 10000
                                 default: []
                                 nullable: true
@@ -2893,14 +2893,14 @@ spec:
                                   type: object
                                   properties:
                                     strip:
-                                      description: Prefix to remove, in quotes. Without it, all numbers match.
+                                      description: Prefix to remove, in quotes.
                                       pattern: ^[+*#0-9]*$
                                       maxLength: 32
                                       default: ""
                                       nullable: true
                                       type: string
                                     add:
-                                      description: Prefix to add instead, in quotes. `#` is sent as `%23`.
+                                      description: Prefix to add instead, in quotes.
                                       pattern: ^[+*#0-9]*$
                                       maxLength: 32
                                       default: ""
@@ -2922,7 +2922,7 @@ spec:
                                 x-kubernetes-int-or-string: true
                                 nullable: true
                               domain:
-                                description: Host name or address, instead of the given one and its port. A tel URI becomes a SIP URI.
+                                description: Host name or address, instead of the given one and its port.
                                 nullable: true
                                 type: string
                               removeParameters:
@@ -2935,7 +2935,7 @@ spec:
                                   maxLength: 64
                                   type: string
                               setParameters:
-                                description: URI parameters that are then added or replaced, such as `user=phone`. Only a SIP URI with a user part gets `user`.
+                                description: URI parameters that are then added or replaced, such as `user=phone`.
                                 maxItems: 16
                                 nullable: true
                                 type: array
