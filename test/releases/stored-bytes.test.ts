@@ -36,9 +36,7 @@ function byPresentNames(release: string, leaves: object): [string, unknown][] {
 function changedFields(before: Uint8Array, now: Uint8Array, hasKind = false): string[] {
   if (before[0] !== WIRE_VERSION || now[0] !== before[0]) return [];
   const present = wireLines(Buffer.from(now), hasKind);
-  return wireLines(Buffer.from(before), hasKind).filter(
-    (line) => !present.includes(line),
-  );
+  return wireLines(Buffer.from(before), hasKind).filter((line) => !present.includes(line));
 }
 
 test.each(RELEASES)('the voter file of %s is read whole', (release) => {
@@ -55,9 +53,7 @@ describe.each(releasesWith('messages.json'))('release %s', (release) => {
         expect(samples).not.toEqual([]);
         for (const { base64, leaves } of samples)
           expect(Object.entries(leavesOf(format?.decode(bytesOf(base64))))).toEqual(
-            expect.arrayContaining(
-              byPresentNames(release, leaves),
-            ),
+            expect.arrayContaining(byPresentNames(release, leaves)),
           );
       });
 

@@ -1,7 +1,7 @@
 import { SIP_CLUSTERS } from '../../kube/kinds.ts';
 import { annotationPatch } from '../../kube/patches.ts';
 import { UsageError } from '../../runtime/usage-error.ts';
-import { namesOfRelay } from '../../schema/reports/relay-names.ts';
+import { namesOfRelay } from '../../schema/reports/pod-report.ts';
 import { ANNOTATIONS } from '../../schema/resources/annotations.ts';
 import { cordonedServers } from '../../reconcile/config/cordoned-servers.ts';
 import { askStatus } from '../pods/ask-pods.ts';

@@ -7,7 +7,8 @@ import { HTTP_PORT, MESH_PORT } from '../../schema/resources/pod-ports.ts';
 import { formatTarget } from '../../schema/routing/target-address.ts';
 import { LOCAL_CONFIG } from '../pods/find-pods.ts';
 import { hasTwoSides } from './relay-setup.ts';
-import { INSIDE_PORT, proxiesOf, SECURE_PORT, type Machine, type Setup } from './setup.ts';
+import type { Machine } from './machine.ts';
+import { INSIDE_PORT, proxiesOf, SECURE_PORT, type Setup } from './setup.ts';
 
 const ALL_ADDRESSES = '0.0.0.0';
 const OWN_ADDRESS = '$(POD_IP)';

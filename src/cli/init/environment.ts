@@ -3,7 +3,7 @@ import { networkInterfaces } from 'node:os';
 import { isLoopback } from '../../common/ip-address.ts';
 import { SYSTEM_NAMES, type FindAddresses } from '../../runtime/address-lookup.ts';
 import { podEnvironment } from '../../schema/config/proxy-config-environment.ts';
-import type { Machine } from './setup.ts';
+import type { Machine } from './machine.ts';
 
 /** The values in which a machine differs from the others, by the names of their variables in the config. */
 export type Environment = Readonly<Record<string, string>>;

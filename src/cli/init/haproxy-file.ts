@@ -1,7 +1,8 @@
 import { SIP_PORT } from '../../common/transport.ts';
 import { sumOf } from '../../common/sum.ts';
 import { HTTP_PORT } from '../../schema/resources/pod-ports.ts';
-import { INSIDE_PORT, SECURE_PORT, type Balancer, type Machine } from './setup.ts';
+import type { Machine } from './machine.ts';
+import { INSIDE_PORT, SECURE_PORT, type Balancer } from './setup.ts';
 
 /** Where HAProxy tells the script for UDP which pods are ready. */
 export const STATS_ADDRESS = '127.0.0.1:8404';

@@ -1,5 +1,6 @@
 import { HTTP_PORT } from '../../schema/resources/pod-ports.ts';
-import type { FloatingAddress, Machine } from './setup.ts';
+import type { Machine } from './machine.ts';
+import type { FloatingAddress } from './setup.ts';
 
 /** The file `keepalived.conf` of one machine. `proxies` includes that machine. */
 export function keepalivedFile(

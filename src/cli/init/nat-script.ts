@@ -1,6 +1,7 @@
 import { SIP_PORT } from '../../common/transport.ts';
 import { STATS_ADDRESS } from './haproxy-file.ts';
-import { INSIDE_PORT, type Balancer, type Machine } from './setup.ts';
+import type { Machine } from './machine.ts';
+import { INSIDE_PORT, type Balancer } from './setup.ts';
 
 /** Where the script is installed. */
 export const NAT_PROGRAM = '/usr/local/sbin/rehome-nat';

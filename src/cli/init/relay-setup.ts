@@ -1,7 +1,7 @@
 import { isIP } from 'node:net';
 import { splitHostPort } from '../../common/host-port.ts';
 import { UsageError } from '../../runtime/usage-error.ts';
-import type { Machine } from './setup.ts';
+import type { Machine } from './machine.ts';
 
 /** A media relay of `--relays`. */
 export interface Relay {

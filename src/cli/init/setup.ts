@@ -8,6 +8,7 @@ import { VERSION } from '../../runtime/version.ts';
 import { parseJson } from '../../schema/base/parse-json.ts';
 import { longTargetAddress, type TargetAddress } from '../../schema/routing/target-address.ts';
 import type { CommandLine } from '../command-line.ts';
+import type { Machine } from './machine.ts';
 import { relaysIn, type Relay } from './relay-setup.ts';
 
 /** The port of the listener for the servers. */
@@ -18,19 +19,6 @@ export const SECURE_PORT = 5061;
 const HOST_NAME = /^[a-z\d](?:[a-z\d.-]*[a-z\d])?$/i;
 /** The options that give each proxy's machine a further address. */
 const OWN_ADDRESSES = ['outside', 'inside', 'public'];
-
-/** A machine of the cluster. */
-export interface Machine {
-  readonly pod: string;
-  /** An IP address or a host name. */
-  readonly host: string;
-  /** Its addresses for the trunk and for the servers, if they are not that of `host`. */
-  readonly outside?: string | undefined;
-  readonly inside?: string | undefined;
-  /** Its public address behind NAT. */
-  readonly advertised?: string | undefined;
-  readonly isWitness: boolean;
-}
 
 /** The account at the carrier. */
 export interface TrunkLogin {

@@ -29,7 +29,9 @@ const HOSTS = {
   twice: ['10.0.0.14', '198.51.100.14'],
 };
 const NAMES = 'a.example.com,b.example.com,c';
-const [OUTSIDE, INSIDE, PUBLIC] = ['198.51.100', '172.16.0', '203.0.113'].map((net) => `${net}.11,${net}.12,${net}.13`);
+const [OUTSIDE, INSIDE, PUBLIC] = ['198.51.100', '172.16.0', '203.0.113'].map(
+  (net) => `${net}.11,${net}.12,${net}.13`,
+);
 const findAddresses = (host: string) =>
   HOSTS[host] ? Promise.resolve(HOSTS[host]) : Promise.reject(new Error('ENOTFOUND'));
 const init = (options = {}) =>

@@ -13,7 +13,15 @@ test('the packets of both endpoints and the score of the worse direction are rea
     },
     SSRC: { '1': { 'average MOS': { MOS: 43 } }, '2': { 'average MOS': { MOS: 31 } }, '3': {} },
   };
-  expect(qualityIn(reply)).toEqual({ callerPackets: 270, calleePackets: 300, mos: 3.1, streams: [{ packets: 270, bytes: 0 }, { packets: 300, bytes: 0 }] });
+  expect(qualityIn(reply)).toEqual({
+    callerPackets: 270,
+    calleePackets: 300,
+    mos: 3.1,
+    streams: [
+      { packets: 270, bytes: 0 },
+      { packets: 300, bytes: 0 },
+    ],
+  });
 });
 
 test('streams without packets are measured as silent', () => {
