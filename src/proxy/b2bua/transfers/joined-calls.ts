@@ -3,6 +3,7 @@ import type { JoinedLeg } from '../../../dialog/record/transfer-record.ts';
 import { formatReason } from '../../../sip/index.ts';
 import type { Runtime } from '../../base/runtime.ts';
 import type { CallCloser } from '../../calls/ending/call-closer.ts';
+import type { CallWriter } from '../../calls/call-writer.ts';
 import type { Calls } from '../../calls/call-table.ts';
 import type { PodMessenger } from '../../cluster/pod-messenger.ts';
 import type { PodMessage } from '../../cluster/pod-message.ts';
@@ -17,6 +18,7 @@ export interface JoinedCallsParts {
   readonly closer: CallCloser;
   readonly messenger: PodMessenger;
   readonly runtime: Runtime;
+  readonly writer: CallWriter;
 }
 
 /** Ends a call, at whichever pod, from which a transfer has taken this leg. Only the other endpoint gets a BYE. */
@@ -42,10 +44,12 @@ export function answerForJoined(
   );
 }
 
-function endHere({ calls, closer, runtime }: JoinedCallsParts, { id, leg: by }: JoinedLeg): boolean {
+function endHere({ calls, closer, runtime, writer }: JoinedCallsParts, { id, leg: by }: JoinedLeg): boolean {
   const call = calls.get(id);
   if (call?.phase.name !== 'up') return false;
   if (!closer.mayHangUp(call, { cause: 'bye', legs: [otherLeg(by)], reason: JOINED })) return false;
+  // This sends the end to the standbys at once, too. Otherwise a crash in the middle of the join would repeat the CDR.
+  writer.save(call, 'now');
   closer.finishHangUp(call, { by, atMs: runtime.wallMs(), reason: JOINED });
   return true;
 }
