@@ -1,7 +1,6 @@
 // Finds the routes that no request can reach, because earlier routes take all their requests.
 
 import { isEmergencyNumber } from '../../common/emergency-number.ts';
-import type { Dialing } from '../../common/phone-number.ts';
 import type { DocumentPosition } from '../base/document-position.ts';
 import { senderDialings } from './dialing-settings.ts';
 import { DEFAULT_METHODS } from './match-settings.ts';
@@ -13,15 +12,12 @@ export function checkReachable(routing: DraftRouting, document: DocumentPosition
   // A condition that could not be read would seem to be missing.
   if (document.key('routes').hasProblem()) return;
   const takers = new Takers();
-  const dialings = new Map(
-    routing.listeners?.map((each) => [each?.name, senderDialings(routing, each?.name ?? '')]),
-  );
   /** The first route with decks at each listener, which is likely to take any public number. */
   const decks = new Map<string | undefined, number>();
   for (const [position, route] of (routing.routes ?? []).entries()) {
     if (route === undefined) continue;
     const why =
-      whyDead(route, takers, dialings.get(route.from) ?? [undefined], decks.get(route.from)) ??
+      whyDead(route, takers, routing, decks.get(route.from)) ??
       whyUnreachable(route, takers, decks.get(route.from));
     if (why !== undefined) document.key('routes').index(position).conflict(why);
     else if (route.numbers === undefined) takers.add(route, position);
@@ -32,10 +28,12 @@ export function checkReachable(routing: DraftRouting, document: DocumentPosition
 function whyDead(
   route: DraftRoute,
   takers: Takers,
-  dialings: readonly (Dialing | undefined)[],
+  routing: DraftRouting,
   deck: number | undefined,
 ): string | undefined {
-  for (const pattern of route.reject && !requestUrisOf(route).includes('*') ? requestUrisOf(route) : []) {
+  if (!route.reject || requestUrisOf(route).includes('*')) return undefined;
+  const dialings = senderDialings(routing, route.from ?? '');
+  for (const pattern of requestUrisOf(route)) {
     const { position } = takers.firstPassing(route, pattern, dialings) ?? {};
     if (position !== undefined)
       return `does not block ${pattern}, because routes[${position}] takes these calls first: move the block above that route${aboveDeck(deck, position)}`;
