@@ -6,7 +6,7 @@ const SILENT: readonly string[] = ['no_audio', 'one_way_audio'];
 
 /**
  * The media relays whose recent calls have stayed silent, as host:port. Only the calls of a peer that has audio at another
- * relay count against a relay, and the sound calls of all peers count for it.
+ * relay count against a relay, and the sound calls of all peers count for it. A sound call after the last silent one clears it.
  */
 export function muteRelays(all: readonly PodCount[]): Set<string> {
   const counts = all.filter(({ part, step }) => step === 'relayedAudio' && part !== '');
@@ -21,6 +21,8 @@ export function muteRelays(all: readonly PodCount[]): Set<string> {
     const silent = silentIn(telling);
     // One silent caller is enough for one-way audio, so that takes twice as many calls.
     const isOften = silent + callsWith(telling, ['no_audio']) >= 2 * MIN_FAULTS.most;
+    const lastMs = Math.max(...own.map(({ failedMs }) => failedMs));
+    if (own.some(({ passesMs }) => passesMs.some((ms) => ms > lastMs))) return false;
     // A sound call counts once for each of its two peers.
     return isOften && silent > SHARE_OF_PART * (silent + soundIn(own) / 2);
   });

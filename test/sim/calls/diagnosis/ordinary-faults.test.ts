@@ -35,6 +35,9 @@ test.each(Object.entries(ORDINARY_FAULTS))('the status names %s until the repair
 
   Object.assign(world, { measure, tamper: undefined });
   Object.assign(world.habits, PLAIN_HABITS, { screen: undefined });
+  // A mute relay first has to get a trial call.
+  const isMute = () => world.calls.proxy('A').pod.relays.reports.some(({ mute }) => mute);
+  for (let round = 0; round < 10 && isMute(); round++) await placeCalls(world, fault);
   await placeCalls(world, fault, 24);
   expect(world.problems).toEqual([]);
 });
