@@ -30,6 +30,9 @@ const ALWAYS: ReadonlySet<string> = new Set<keyof Cdr>([
   'mediaRelay',
 ]);
 
+/** The only field that a CDR of today may lack. */
+const OPTIONAL: keyof Cdr = 'mos';
+
 const TYPES = Object.entries(cdrSchema.json.properties ?? {}).map(([name, { items, type = 'string' }]) => ({
   name,
   type: type === 'array' ? `${String(items?.type)} list` : type.replace('integer', 'number'),
@@ -45,6 +48,7 @@ export function storedCdr(line: string): Cdr | undefined {
   if (!isPlainObject(value)) return undefined;
   value['revision'] ??= REVISIONS.guess;
   for (const { isRequired, name, type } of TYPES) {
+    if (value[name] === undefined && name === OPTIONAL) continue;
     if (value[name] === undefined && !isRequired) value[name] = EMPTY[type] ?? [];
     if (!hasType(value[name], type)) return undefined;
   }
@@ -52,10 +56,9 @@ export function storedCdr(line: string): Cdr | undefined {
   return Number.isNaN(Date.parse(cdr.start) + Date.parse(cdr.end)) ? undefined : cdr;
 }
 
-/** Earlier releases have stored no causes of attempts, no diagnosis, or 0 for an unknown MOS. */
+/** Earlier releases have stored no causes of attempts, or no diagnosis. */
 function withTodaysValues(cdr: Cdr): Cdr {
   for (const attempt of cdr.attempts as readonly { cause?: number }[]) attempt.cause ??= 0;
-  if (cdr.mos === 0) delete cdr.mos;
   if ((cdr.diagnosis as string) === '') cdr.diagnosis = diagnosisByPackets(cdr);
   return cdr;
 }

@@ -172,7 +172,7 @@ export const cdrSchema = object({
   mos: {
     schema: count,
     optional: true,
-    doc: 'Mean opinion score of the worse direction, from 1 to 5, as the relay computes it from RTCP; absent if it could not.',
+    doc: 'Mean opinion score of the worse direction, from 1 to 5, as the relay computes it from RTCP; absent if it could not, or 0 in CDRs of releases before 0.10.',
   },
   // New fields go last: the CSV of `rehome calls` has its columns in this order.
   lastAlive: {

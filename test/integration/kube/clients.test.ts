@@ -74,7 +74,7 @@ describe('the API server', () => {
     expect(Object.fromEntries(cells)).toMatchObject({
       Name: 'edge',
       Phase: 'Ready',
-      Why: 'all well',
+      Reason: 'all well',
       Dialogs: '',
     });
   });

@@ -103,9 +103,9 @@ test('the ended calls of a pod that stops go to one that stays, past one that st
   const [run] = await withWaitingCdrs();
   for (const pod of 'BA') void run.proxy(pod).pod.historyHandover.run();
   await run.run(3_000);
-  expect(run.pods.map((pod) => run.proxy(pod).pod.recentCdrs.blocks.flatMap(cdrsIn).length)).toEqual([
-    0, 0, 2,
-  ]);
+  expect(
+    run.pods.map((pod) => run.proxy(pod).pod.recentCdrs.blocks.flatMap((block) => cdrsIn(block)).length),
+  ).toEqual([0, 0, 2]);
 });
 
 describe('the CDR of a call whose caller hangs up at 10 s', () => {

@@ -26,7 +26,6 @@ import type { SilentEndpoints } from '../../routing/paths/silent-endpoints.ts';
 import type { Deadlines } from './call-reviews.ts';
 import type { CallWaits } from './call-waits.ts';
 import type { KeepAlive, KeepAliveParts } from './keep-alive.ts';
-import type { LossWatch } from './loss-watch.ts';
 import type { LostConnections } from './lost-connections.ts';
 import type { MediaWatch } from './media-watch.ts';
 import type { PhoneLegs } from './phone-legs.ts';
@@ -55,7 +54,6 @@ export interface CallTimerParts {
   readonly leaving: LeavingPods;
   readonly gateways: GatewayPods;
   readonly lostConnections: LostConnections;
-  readonly lossWatch: LossWatch;
   readonly mediaWatch: MediaWatch;
   readonly mesh: MeshView;
   readonly newKeepAlive: (callbacks: Pick<KeepAliveParts, 'lost' | 'refresh'>) => KeepAlive;
@@ -136,7 +134,7 @@ export class CallTimers implements Deadlines {
     const { record } = call;
     const dueMs = Math.min(
       nowMs + phoneLegs.waitMs(record),
-      record.media ? Math.min(mediaWatch.dueMs(call), this.#parts.lossWatch.dueMs(call)) : Infinity,
+      record.media ? Math.min(mediaWatch.dueMs(call), mediaWatch.losses.dueMs(call)) : Infinity,
     );
     if (call.phase.name !== 'up') return dueMs;
     if (siteReach.isGivenUp(record)) return nowMs;
@@ -172,7 +170,7 @@ export class CallTimers implements Deadlines {
     const { callChecks, callWaits, lostConnections, mediaWatch, phoneLegs, siteReach } = this.#parts;
     const { record } = call;
     phoneLegs.check(record);
-    if (record.media) this.#parts.lossWatch.perform(call, nowMs);
+    if (record.media) mediaWatch.losses.perform(call, nowMs);
     if (record.media && mediaWatch.isSilent(call) && call.may('act')) this.#end(call, NO_MEDIA);
     // No BYE is sent to the endpoints, since a site that seems dead may be alive after all (protocol §11).
     if (siteReach.isGivenUp(record) && call.may('act')) this.#parts.closer.close(call, 'site_lost');

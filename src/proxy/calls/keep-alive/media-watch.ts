@@ -2,11 +2,10 @@ import { abilitiesOf } from '../../../dialog/record/leg-abilities.ts';
 import type { Leg, LegIndex } from '../../../dialog/record/record.ts';
 import { mayBeSilent } from '../../../dialog/sdp/may-be-silent.ts';
 import type { ProxyConfig } from '../../../schema/config/proxy-config.ts';
-import type { Runtime } from '../../base/runtime.ts';
-import type { MediaSessions } from '../../media/media-sessions.ts';
 import { QuestionQueue } from '../../media/question-queue.ts';
 import { BOTH_LEGS, type Call } from '../call.ts';
 import type { Liveness } from '../liveness/liveness.ts';
+import { LossWatch, type LossWatchParts } from './loss-watch.ts';
 import type { SilentAgents } from './silent-agents.ts';
 
 /** How many times the relay is asked within `calls.mediaTimeout`. */
@@ -30,11 +29,9 @@ interface Watch {
   readonly sides: readonly [Side, Side];
 }
 
-export interface MediaWatchParts {
+export interface MediaWatchParts extends LossWatchParts {
   readonly config: ProxyConfig;
   readonly liveness: Liveness;
-  readonly media: MediaSessions;
-  readonly runtime: Runtime;
   readonly silentAgents: SilentAgents;
 }
 
@@ -43,12 +40,14 @@ export interface MediaWatchParts {
  * restarts after a takeover, and when a leg gets another endpoint.
  */
 export class MediaWatch {
+  readonly losses: LossWatch;
   readonly #parts: MediaWatchParts;
   readonly #watches = new WeakMap<Call, Watch>();
   readonly #questions = new QuestionQueue();
 
   constructor(parts: MediaWatchParts) {
     this.#parts = parts;
+    this.losses = new LossWatch(parts);
   }
 
   /** When `isSilent` has to be called next for a call with a relay. */

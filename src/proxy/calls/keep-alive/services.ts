@@ -4,7 +4,6 @@ import { CallReviews } from './call-reviews.ts';
 import { CallTimers } from './call-timers.ts';
 import { CallWaits } from './call-waits.ts';
 import { KeepAlive } from './keep-alive.ts';
-import { LossWatch } from './loss-watch.ts';
 import { LostConnections } from './lost-connections.ts';
 import { MediaWatch } from './media-watch.ts';
 import { PhoneLegs } from './phone-legs.ts';
@@ -28,7 +27,6 @@ export function buildKeepAlive(given: Given): KeepAliveServices {
   const deadlines = new CallTimers(given.runtime, {
     ...given,
     lostConnections,
-    lossWatch: new LossWatch(given),
     mediaWatch,
     phoneLegs,
     callChecks,

@@ -64,7 +64,10 @@ describe('rehome cordon', () => {
     const patch = [{ op: 'add', path: '/status', value: { podIP: '10.0.0.2' } }] as const;
     await cluster.api.patch(PODS, { namespace: NAMESPACE, name: 'edge-2' }, patch, { subresource: 'status' });
     const targets = [{ names: ['10.0.0.21:5060', 'pbx.example:5060'] }, { names: ['[fd00::1]:5060'] }];
-    cluster.pages.set('edge-2:9090/debug/status', JSON.stringify({ cluster: 'edge', targets }));
+    cluster.pages.set(
+      'edge-2:9090/debug/status',
+      JSON.stringify({ cluster: 'edge', targets, mediaRelays: [{ address: '10.0.0.31:2223' }] }),
+    );
     const cordoned = async (): Promise<string | undefined> => {
       const { metadata } = await cluster.api.get(SIP_CLUSTERS, { namespace: NAMESPACE, name: 'edge' });
       return metadata.annotations?.['sip.rehome.dev/cordon-servers'];
@@ -73,8 +76,10 @@ describe('rehome cordon', () => {
     expect(await cordoned()).toBe('pbx.example:5060,[fd00::1]:5060');
     expect((await cluster.run('cordon', runCordon, ['10.0.0.21:5061'])).stderr).toContain('knows a server');
     expect((await cluster.run('cordon', runCordon, ['10.0.0.21:x'])).stderr).toContain('ADDRESS:PORT');
+    await cluster.run('cordon', runCordon, ['10.0.0.31:2223']);
+    expect(await cordoned()).toBe('pbx.example:5060,[fd00::1]:5060,10.0.0.31:2223');
     cluster.pages.clear();
-    await cluster.run('uncordon', runUncordon, ['pbx.example:5060', '[fd00::1]:5060']);
+    await cluster.run('uncordon', runUncordon, ['pbx.example:5060', '[fd00::1]:5060', '10.0.0.31:2223']);
     expect(await cordoned()).toBeUndefined();
   });
 

@@ -12,8 +12,8 @@ function ofCall(caller: object): ReturnType<typeof cdrOfCall> {
   return cdrOfCall(record, { cause: 'bye', status: 200 }, CONTEXT);
 }
 
-test('every CDR has all fields of the reference, in its order', () => {
-  const fields = cdrSchema.members?.map(({ key }) => key);
+test('every CDR has all fields of the reference but an unknown MOS, in its order', () => {
+  const fields = cdrSchema.members?.map(({ key }) => key).filter((key) => key !== 'mos');
   const invite = message(requestText('INVITE', 'sip:c@203.0.113.1'));
   expect(Object.keys(ofCall({}))).toEqual(fields);
   expect(Object.keys(cdrOfRefusal(invite, CALLER, { id: 'x', status: 404 }, CONTEXT))).toEqual(fields);

@@ -37,7 +37,7 @@ async function live(ids: string, { room = Infinity, saveToDisk = true } = {}): P
   for (let draws = ids.charCodeAt(0); draws > 0; draws--) pod.runtime.random.hex(16);
   await history.stop();
   return pod.recentCdrs.blocks
-    .flatMap(cdrsIn)
+    .flatMap((block) => cdrsIn(block))
     .map(({ cdr }) => cdr)
     .sort()
     .join('');

@@ -21,7 +21,7 @@ function write(recent: RecentCdrs, count: number, line: (index: number) => strin
 }
 
 function idsIn(recent: RecentCdrs, wanted: 'answered' | 'junk'): string[] {
-  const ids = recent.blocks.flatMap(cdrsIn).map(({ cdr }) => cdr);
+  const ids = recent.blocks.flatMap((block) => cdrsIn(block)).map(({ cdr }) => cdr);
   return ids.filter((id) => (id === 'junk') === (wanted === 'junk')).sort();
 }
 

@@ -52,8 +52,9 @@ function withDefaults(given: unknown, schema: StructuralSchema): unknown {
   return filled;
 }
 
-/** Settings that take a text or a list, which no type of a structural schema allows. */
-const PATTERN_OR_LIST = /\.match\.(?:account|requestUris|from|to|assertedIdentity|headers\W+)$/;
+/** Settings that take a text, or else a list or an object, which no type of a structural schema allows. */
+const OF_TWO_TYPES =
+  /\.match\.(?:account|requestUris|from|to|assertedIdentity|headers\W+)$|\.imagePullSecrets\[\]$/;
 
 describe.each<[string, CustomResourceDefinition]>([
   ['SipCluster', sipClusterDefinition],
@@ -73,9 +74,7 @@ describe.each<[string, CustomResourceDefinition]>([
 
   test('has one type for every value and a description for every field', () => {
     // Only a value that is a number or a string keeps its pattern.
-    const typed = schemas.filter(
-      ([path, { pattern }]) => pattern === undefined && !PATTERN_OR_LIST.test(path),
-    );
+    const typed = schemas.filter(([path, { pattern }]) => pattern === undefined && !OF_TWO_TYPES.test(path));
     for (const [path, schema] of typed) expect([path, schema.type]).toEqual([path, expect.any(String)]);
     const fields = schemas.filter(([path]) => /\.(spec|status)\..*[a-zA-Z]$/.test(path));
     expect(fields.length).toBeGreaterThan(10);

@@ -67,7 +67,7 @@ describe('a call whose caller has lost its connection with a pod', () => {
     const filter = readDialogFilter(new URLSearchParams());
     if (typeof filter === 'string') throw new Error(filter);
     const text = callsText([reportDialogs(pod.pod, filter, pod.clock.nowMs())]);
-    expect(text).toMatch(/waiting for the caller to reconnect \(3\d s\)/);
+    expect(text).toMatch(/the caller cannot be reached, and has not reconnected for 3\d s/);
     expect(text).not.toContain('waiting for the callee');
   });
 

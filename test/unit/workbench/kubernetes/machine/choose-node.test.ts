@@ -41,7 +41,11 @@ describe('chooseNode', () => {
   });
 
   test('avoids the nodes that the affinity of the pod excludes by name', () => {
-    const matchFields = ['node-0', 'node-1'].map((name) => ({ operator: 'NotIn', values: [name] }));
+    const matchFields = ['node-0', 'node-1'].map((name) => ({
+      key: 'metadata.name',
+      operator: 'NotIn',
+      values: [name],
+    }));
     const required = { nodeSelectorTerms: [{ matchFields }] };
     const affinity = { nodeAffinity: { requiredDuringSchedulingIgnoredDuringExecution: required } };
     expect(chooseNode(pod('', 'edge', { affinity }), NODES, [pod('node-2')])).toEqual({ node: 'node-2' });
