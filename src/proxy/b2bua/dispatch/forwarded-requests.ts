@@ -147,7 +147,7 @@ export class ForwardedRequests {
 
   /**
    * Whether an earlier request of the same sender may still wait at another pod than `pod`, because it was forwarded
-   * recently, or that pod is far behind.
+   * recently, that pod is far behind, or the sender still repeats it.
    */
   hasEarlierElsewhere(
     request: SipMessage,
@@ -164,7 +164,8 @@ export class ForwardedRequests {
         each.hasCaughtUp = false;
         stalled.wait(each.pod, () => (each.hasCaughtUp = true));
       }
-      return !each.hasCaughtUp;
+      // A pod that has caught up may still hold the request, as long as its sender repeats it.
+      return !each.hasCaughtUp || (mesh.isAlive(each.pod) && nowMs - each.heardMs < QUIET_MS);
     });
   }
 

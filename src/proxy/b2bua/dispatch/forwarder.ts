@@ -71,10 +71,8 @@ export class Forwarder {
   forward(to: RequestLocation & { kind: 'pod' }, { request, flow }: PendingRequest): boolean {
     const { addresses, claims, forwarded, mesh, remote } = this.#parts;
     const { pod } = to;
-    if (mesh.isStuck(pod)) {
-      forwarded.noteRepeat(request, this.#runtime.monotonicMs());
-      if (mesh.isStuckTowards(pod)) return false;
-    }
+    if (forwarded.size > 0) forwarded.noteRepeat(request, this.#runtime.monotonicMs());
+    if (mesh.isStuck(pod) && mesh.isStuckTowards(pod)) return false;
     // The other pod must know this pod's addresses first: the Request-URI of a new call may have one, which the target
     // must not see.
     if (request.toTag === '' && !addresses.announceTo(pod)) return false;
