@@ -162,7 +162,7 @@ const SPECS = {
       away: { help: 'only calls with an endpoint that may still send elsewhere' },
       ended: { help: 'list ended and refused calls instead, as far as the pods remember them' },
       since: { value: 'TIME', help: 'list the calls that have ended since then, such as 10m or 14:03' },
-      until: { value: 'TIME', help: 'list the ended calls that began before then' },
+      until: { value: 'TIME', help: 'list the ended calls that began by then' },
       limit: { value: 'N', help: 'maximum number of calls of each pod (100, or 10000 as CSV)' },
       ...POD_OPTIONS,
       output: {

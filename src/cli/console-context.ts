@@ -7,7 +7,7 @@ export interface Session {
   /** Namespace of objects for which the command line names none. */
   readonly namespace: string;
   /** What a pod serves over HTTP, read through the API server. Rejects with KubeError. */
-  readonly readPod: (pod: ObjectRef, port: number, path: string) => Promise<string>;
+  readonly readPod: (pod: ObjectRef, port: number, path: string, signal?: AbortSignal) => Promise<string>;
   /** What the API server itself serves at a path, such as the log of a pod. Rejects with KubeError. */
   readonly readPath: (path: string) => Promise<string>;
 }

@@ -41,7 +41,7 @@ async function connect(line: CommandLine, local: string | undefined): Promise<Se
   return {
     api,
     namespace: line.text('namespace') || (access.namespace ?? 'default'),
-    readPod: (pod, port, path) => api.readPod(pod, port, path),
+    readPod: (pod, port, path, signal) => api.readPod(pod, port, path, signal),
     readPath: (path) => api.readPath(path),
   };
 }

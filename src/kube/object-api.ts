@@ -90,8 +90,10 @@ export class ObjectApi extends KubernetesObjectApi {
   }
 
   /** Resolves to the body at a path, which need not be JSON. */
-  text(path: string): Promise<string> {
-    return this.requestPromise(this.configuration.baseServer.makeRequestContext(path, HttpMethod.GET), TEXT);
+  text(path: string, signal?: AbortSignal): Promise<string> {
+    const request = this.configuration.baseServer.makeRequestContext(path, HttpMethod.GET);
+    if (signal) request.setSignal(signal);
+    return this.requestPromise(request, TEXT);
   }
 
   protected override resource(apiVersion: string, kind: string): Promise<V1APIResource | undefined> {
@@ -101,7 +103,8 @@ export class ObjectApi extends KubernetesObjectApi {
   protected override async requestPromise<T>(request: RequestContext, type?: string): Promise<T> {
     // AbortSignal accepts whole numbers only.
     const signal = AbortSignal.timeout(Math.ceil(this.#timeoutMs));
-    request.setSignal(signal);
+    const given = request.getSignal();
+    request.setSignal(given ? AbortSignal.any([given, signal]) : signal);
     for (let attempts = 1; ; attempts++) {
       const { generation } = this.credentials;
       try {

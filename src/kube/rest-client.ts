@@ -179,9 +179,14 @@ export class RestClient implements KubeApi {
   }
 
   /** Sends a GET request to a pod through the API server (subresource `proxy`). Resolves to the body. */
-  async readPod({ namespace, name }: ObjectRef, port: number, path: string): Promise<string> {
+  async readPod(
+    { namespace, name }: ObjectRef,
+    port: number,
+    path: string,
+    signal?: AbortSignal,
+  ): Promise<string> {
     const proxy = await this.#objects.pathOf(PODS, { namespace, name: `${name}:${port}` }, 'proxy');
-    return this.#objects.text(proxy + path);
+    return this.#objects.text(proxy + path, signal);
   }
 
   /** Resolves to the body at a path of the API server, which may have a query. */

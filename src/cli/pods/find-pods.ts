@@ -189,6 +189,8 @@ export async function proxiesIn(
       const ref = { namespace: pod.metadata.namespace ?? '', name: pod.metadata.name };
       const port = containerPort(pod, PORT_NAMES.http, HTTP_PORT);
       const token = pod.metadata.uid ?? '';
-      return sourceOf(ref.name, token, (path) => readPod(ref, port, path).catch(explainRefusal));
+      return sourceOf(ref.name, token, (path, patience) =>
+        readPod(ref, port, path, patience?.signal).catch(explainRefusal),
+      );
     });
 }

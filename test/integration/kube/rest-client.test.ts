@@ -320,6 +320,17 @@ describe('the REST client', () => {
     await Promise.all(watches);
   });
 
+  test('closes the request to a pod for which nobody waits any more', async () => {
+    const stop = new AbortController();
+    const closed = Promise.withResolvers();
+    const api = await against((_request, response) => {
+      response.on('close', () => closed.resolve(true));
+      stop.abort();
+    });
+    await expect(api.readPod(REF, 9090, '/debug/cdrs', stop.signal)).rejects.toThrow();
+    expect(await closed.promise).toBe(true);
+  });
+
   test('puts the path of the server URL before that of the API', async () => {
     const paths: (string | undefined)[] = [];
     const api = await against(({ url }, response) => {
