@@ -12,9 +12,9 @@ import { Releases } from './releases.ts';
 
 const TIMEOUT_MS = 400_000;
 const WITHIN_MS = 60_000;
-const GOOD_TABLE = 'number,target\n4930123,callees\n';
-/** The last release reads this cell as one number, and the current one refuses it. */
-const AMBIGUOUS_TABLE = `${GOOD_TABLE}+49 89 4711-80,callees\n`;
+const GOOD_TABLE = 'number,target,reject\n4930123,callees,\n';
+/** The last release takes this blocked prefix without a `dialing`, and the current one refuses it. */
+const AMBIGUOUS_TABLE = `${GOOD_TABLE}+49900*,,403\n`;
 
 describe('rehome restart, after a stricter release is installed over running pods,', () => {
   const folder = mkdtempSync(join(tmpdir(), 'rehome-stricter-'));
@@ -72,20 +72,20 @@ describe('rehome restart, after a stricter release is installed over running pod
     return code === 1 && String(await boots()) === String(before) && text;
   }
 
-  function correctTable(index: number): void {
+  function correctTable(index: number, cell = '+49900123456'): void {
     const file = tableOf(fleet.pod(index).name);
-    writeFileSync(file, readFileSync(file, 'utf8').replace('+49 89 4711-80', '+4989471180'));
+    writeFileSync(file, readFileSync(file, 'utf8').replace(/^\+49900[^,]*/m, cell));
     fleet.pod(index).signal('SIGHUP');
   }
 
   const isRefusing = async (index: number): Promise<boolean> =>
-    (await fleet.pod(index).status())?.problems.some(({ kind }) => kind === 'ConfigRefused') === true;
+    (await fleet.pod(index).status())?.problems.some(({ kind }) => kind === 'TableRefused') === true;
   const ofFirstPod = (): string[] => ['--config', fleet.pod(0).files.config];
 
   test(
     'finds a refused table on its own machine, and stops no pod',
     async () => {
-      expect(await refusalOf(...ofFirstPod())).toContain('edge-0.csv:3');
+      expect(await refusalOf(...ofFirstPod())).toContain('edge-0.csv has prefixes');
     },
     TIMEOUT_MS,
   );
@@ -93,7 +93,7 @@ describe('rehome restart, after a stricter release is installed over running pod
   test(
     'does not stop a pod of the last release on another machine whose table is refused',
     async () => {
-      expect(await refusalOf('--url', fleet.pod(1).url)).toContain('edge-1.csv:3');
+      expect(await refusalOf('--url', fleet.pod(1).url)).toContain('edge-1.csv has prefixes');
     },
     TIMEOUT_MS,
   );
@@ -103,7 +103,7 @@ describe('rehome restart, after a stricter release is installed over running pod
     async () => {
       correctTable(0);
       correctTable(1);
-      fleet.pod(2).signal('SIGHUP');
+      correctTable(2, '+49900 4711-80');
       await until(() => isRefusing(2), WITHIN_MS, 'the last pod to refuse its files');
       expect(await refusalOf(...ofFirstPod())).toContain('edge-2.csv:3');
     },
