@@ -2,6 +2,7 @@ import { readFile } from '../repository.ts';
 import { markdownTable } from './markdown.ts';
 
 const TABLES = /(<!-- drops: made by npm run generate -->\n)[\s\S]*?(<!-- end of drops -->)/;
+const MANUAL_PAGE = 'docs/reference/simulated-failures.md';
 const LOST_MACHINE = 'a node is lost';
 
 /** Quiet and busy calls are shown apart, so that all columns fit on a screen. */
@@ -16,7 +17,7 @@ interface Drops {
 
 /** Functions that return the pages with the drops that the simulation has recorded, by path. */
 export const HARM_PAGES: Readonly<Record<string, () => string>> = {
-  'docs/start/guarantees.md': () => withTables('docs/start/guarantees.md', [lostMachineTable()]),
+  [MANUAL_PAGE]: () => withTables(MANUAL_PAGE, [lostMachineTable()]),
   'test/sim/README.md': () => withTables('test/sim/README.md', KINDS.map(fullTable)),
 };
 

@@ -65,7 +65,7 @@ export default defineConfig({
   themeConfig: {
     nav: [
       { text: 'Contents', link: '/' },
-      { text: 'Glossary', link: '/start/concepts#glossary' },
+      { text: 'Glossary', link: '/reference/glossary' },
       { text: 'Source', link: REPOSITORY },
     ],
     outline: [2, 3],

@@ -1,4 +1,4 @@
-// The limits that docs/start/guarantees.md and docs/configure/cdrs.md state for pods that are overloaded and stall. Each
+// The limits that docs/reference/failures.md and docs/configure/cdrs.md state for pods that are overloaded and stall. Each
 // limit excuses certain rules only, and only in a call whose messages and CDRs show its cause.
 
 import type { Rule, Violation } from './judge.ts';

@@ -23,7 +23,7 @@ interface Case {
   readonly deaths: readonly Fault[];
 }
 
-/** All that a single failure may do to a call, as docs/start/guarantees.md states it. */
+/** All that a single failure may do to a call, as docs/reference/simulated-failures.md states it. */
 const EXCEPTIONS: Readonly<Record<string, (each: Case) => boolean>> = {
   'a request was on its way within 3 s of a death': isOfRequestAtDeath,
   'the sender of such a request hung up': followsRequestAtDeath,
