@@ -22,7 +22,7 @@ const { image, lastImage } = readSettings();
 let peers: OutsidePeers;
 let gitOps: GitOps;
 
-/** The operator and the cluster of the README, with `hostPort`, from the charts in `root`. */
+/** The operator and the cluster of the manual, with `hostPort`, from the charts in `root`. */
 async function repository({
   root = '.',
   operator = image,

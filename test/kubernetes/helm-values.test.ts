@@ -10,7 +10,7 @@ import { removeNamespace } from './e2e-cluster.ts';
 import { helm, kubectlWith, listObjects, tryKubectl } from './kubectl.ts';
 import { nodesCan, runOnNode, workerNodes } from './nodes.ts';
 import { installOperator } from './operator-release.ts';
-import { installAsInReadme, OutsidePeers, withHostPorts } from './outside-peers.ts';
+import { installAsInManual, OutsidePeers, withHostPorts } from './outside-peers.ts';
 import { mustRun } from './run-command.ts';
 
 const NAMESPACE = 'rehome-e2e-helm-values';
@@ -40,7 +40,7 @@ describe.each([
       peers = await OutsidePeers.open();
       const file = join(folder, 'values.yaml');
       writeFileSync(file, adapted(peers.values()));
-      await installAsInReadme(NAMESPACE, file);
+      await installAsInManual(NAMESPACE, file);
       await until(isSettled, WITHIN_MS, 'three settled pods');
     }, TIMEOUT_MS);
 

@@ -18,7 +18,7 @@ import {
   stopSpareNodes,
 } from './nodes.ts';
 import { installOperator } from './operator-release.ts';
-import { installAsInReadme, OutsidePeers } from './outside-peers.ts';
+import { installAsInManual, OutsidePeers } from './outside-peers.ts';
 import { mustRun } from './run-command.ts';
 import { readSettings } from './settings.ts';
 
@@ -93,7 +93,7 @@ const eventually = (what: string, holds: () => Promise<boolean>) =>
       await installOperator(lastImage || image);
       await removeNamespace(NAMESPACE);
       peers = await OutsidePeers.open();
-      await installAsInReadme(NAMESPACE, valuesWith(peers.values(lastImage || image)));
+      await installAsInManual(NAMESPACE, valuesWith(peers.values(lastImage || image)));
       known = await settledNodes();
       peers.known = await Promise.all(known.map(addressOfNode));
     });

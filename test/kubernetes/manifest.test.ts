@@ -16,7 +16,7 @@ const EXAMPLE = 'examples/kustomize';
 const TIMEOUT_MS = 400_000;
 const WITHIN_SECONDS = 120;
 
-describe('after the commands of the README for an installation without Helm,', () => {
+describe('after the commands of the manual for an installation without Helm,', () => {
   let folder, node, carrier, pbx;
 
   /** Copies the example with the addresses of this machine and the image of the suite. */
@@ -46,7 +46,8 @@ describe('after the commands of the README for an installation without Helm,', (
     const address = await addressTowards(node);
     [carrier, pbx] = await Promise.all([0, 1].map(() => Phone.open({ address })));
     writeExample();
-    const [, commands] = /\*\*Without Helm,[^]*?```sh\n([^]*?)\n```/.exec(readFile('README.md'));
+    const page = readFile('docs/start/install-kubernetes.md');
+    const [, commands] = /^```sh\n(kubectl apply -f crds\n[^]*?)\n```/m.exec(page);
     const ownCommands = commands.replaceAll('telephony', NAMESPACE).replace(EXAMPLE, join(folder, EXAMPLE));
     for (const command of ownCommands.split('\n'))
       await kubectlWith({ timeoutMs: TIMEOUT_MS }, ...command.split(' ').slice(1));

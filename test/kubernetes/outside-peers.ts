@@ -12,12 +12,14 @@ const WITHIN_MS = 150_000;
 export const withHostPorts = (text) =>
   text.replace('  hostNetwork: true\n', '').replace(/^( +)advertise:/gm, '$1hostPort: true\n$&');
 
-/** Prepares a namespace and installs a cluster with the commands of the README, and with the values in a file. */
-export async function installAsInReadme(namespace: string, file: string): Promise<void> {
-  const readme = readFile('README.md').replaceAll('telephony', namespace);
-  for (const [, command] of readme.matchAll(/^kubectl ((?:create|label) namespace \S+(?: \S+)?)/gm))
+/** Prepares a namespace and installs a cluster with the commands of the manual, and with the values in a file. */
+export async function installAsInManual(namespace: string, file: string): Promise<void> {
+  const [steps] = readFile('docs/start/install-kubernetes.md')
+    .replaceAll('telephony', namespace)
+    .split('\n## Without Helm\n');
+  for (const [, command] of steps.matchAll(/^kubectl ((?:create|label) namespace .*)/gm))
     await kubectl(...command.split(' '));
-  await helm(.../^helm (install .*) examples\/helm-values\.yaml$/m.exec(readme)[1].split(' '), file);
+  await helm(.../^helm (install .*) values\.yaml$/m.exec(steps)[1].split(' '), file);
 }
 
 /** The carrier and the two PBXs of examples/helm-values.yaml, on this machine. A call is a pair of ends; the first hangs up. */

@@ -8,7 +8,6 @@ import { RECIPE_PAGES } from '../../scripts/generate/recipe-pages.ts';
 import { readFile } from '../../scripts/repository.ts';
 
 const PAGES = [
-  'README.md',
   'docs/start/install-kubernetes.md',
   'docs/start/clouds.md',
   'helm/rehome-operator/README.md',
@@ -32,13 +31,10 @@ const shown = PAGES.flatMap((page) =>
   ].map(([, text = '']): [page: string, document: Shown] => [page, parse(text) as Shown]),
 );
 
-test.each(['README.md', 'docs/start/install-kubernetes.md'])(
-  '%s shows examples/helm-values.yaml as it is',
-  (page) => {
-    const values = readFile('examples/helm-values.yaml').replace(/^#.*\n/gm, '');
-    expect(readFile(page)).toContain(`\`\`\`yaml\n${values}\`\`\`\n`);
-  },
-);
+test('the installation on Kubernetes shows examples/helm-values.yaml as it is', () => {
+  const values = readFile('examples/helm-values.yaml').replace(/^#.*\n/gm, '');
+  expect(readFile('docs/start/install-kubernetes.md')).toContain(`\`\`\`yaml\n${values}\`\`\`\n`);
+});
 
 describe('the YAML on the installation pages', () => {
   test('is a valid SipCluster, or valid values for its chart', () => {
