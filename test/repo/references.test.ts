@@ -33,18 +33,10 @@ function citationsIn(file: string): Citation[] {
   );
 }
 
-/** The numbers of a page's sections, or of the list in one of them. */
+/** The numbers of a page's sections, of a list, or of the traces in a test file. */
 function numbersIn(text: string, pattern: RegExp): string[] {
   return [...text.matchAll(pattern)].map(([, number = '']) => number);
 }
-
-function sectionOf(page: string, heading: string): string {
-  return readFile(page).split(`\n## ${heading}\n`)[1]?.split('\n## ')[0] ?? '';
-}
-
-const traces = sectionOf('test/sim/README.md', 'Traces')
-  .split(/\n(?=\d+\. )/)
-  .slice(1);
 
 describe.each([
   [
@@ -54,7 +46,6 @@ describe.each([
   ],
   ['design', 'docs/reference/design.md', numbersIn(readFile('docs/reference/design.md'), /^## (\d+)\. /gm)],
   ['promise', 'docs/start/guarantees.md', numbersIn(readFile('docs/start/guarantees.md'), /^(\d+)\. /gm)],
-  ['trace', 'test/sim/README.md', traces.map((trace) => parseInt(trace, 10).toString())],
 ])('citations of a %s', (what, page, numbers) => {
   test(`lead to a number that ${page} has`, () => {
     const found = citations.filter((citation) => citation.what === what);
@@ -67,16 +58,11 @@ describe.each([
   });
 });
 
-const testSources = files.filter((file) => file.endsWith('.test.ts')).map((file) => readFile(file));
-
-test.each(traces.map((trace) => ({ number: parseInt(trace, 10), trace })))(
-  'a test plays trace $number of test/sim/README.md',
-  ({ number, trace }) => {
-    const [, title = `Trace ${String(number)}:`] = /Test: "(.+)"/.exec(trace.replace(/\s+/g, ' ')) ?? [];
-    expect(testSources.some((source) => startsString(source, title))).toBe(true);
-  },
-);
-
-function startsString(source: string, text: string): boolean {
-  return ["'", '"', '`'].some((quote) => source.includes(quote + text));
-}
+test('citations of a trace lead to a test with that number in its title', () => {
+  const played = files
+    .filter((file) => file.endsWith('.test.ts'))
+    .flatMap((file) => numbersIn(readFile(file), /['"`]Trace (\d+):/g));
+  const found = citations.filter(({ what }) => what === 'trace');
+  expect(found).not.toEqual([]);
+  expect(found.filter(({ number }) => !played.includes(number))).toEqual([]);
+});

@@ -15,6 +15,8 @@ describe('rehome crds', () => {
   });
 
   it('prints no YAML aliases', async () => {
-    expect(await printed()).not.toMatch(/[:-] [*&]\w/);
+    const text = await printed();
+    expect(text).toContain('kind: CustomResourceDefinition');
+    expect(text).not.toMatch(/[:-] [*&]\w/);
   });
 });
