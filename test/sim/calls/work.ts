@@ -1,55 +1,89 @@
-// Counts the calls of functions in src that one plain call takes on three pods, and prints them as JSON: in all, and by folder.
-// The pods run on the virtual clock, so the count depends on the code alone. Node's compile cache must be off.
-import { Session } from 'node:inspector/promises';
+// Prints the work of three pods for one plain call, and for the takeover of one call, as JSON: the calls of functions in src, and the bytes that
+// they allocate. Each count has a total and its shares by folder, or with --functions by function. The pods run on the virtual clock, so the counts
+// depend on the code alone.
+import type { CallWorld } from './call-world.ts';
+import type { CallEnds } from './endpoints/people.ts';
+import { add, workOf, type Amounts, type Work } from './work-meter.ts';
 
 const CALLS = 200;
 const CALL_EVERY_MS = 10;
 const TALK_MS = 2_000;
 /** Until the transactions have ended. */
 const AFTERMATH_MS = 35_000;
-const SOURCE = new URL('../../../src/', import.meta.url).href;
+const STEP_MS = 50;
 
-const session = new Session();
-session.connect();
-await session.post('Profiler.enable');
-// Only functions that are compiled after this are counted.
-await session.post('Profiler.startPreciseCoverage', { callCount: true, detailed: false });
-const { CallWorld } = await import('./call-world.ts');
+const simulation = await import('./call-world.ts');
 
-/** The calls of functions since the last look. */
-async function takeCounts(): Promise<Map<string, number>> {
-  const { result } = await session.post('Profiler.takePreciseCoverage');
-  const counts = new Map<string, number>();
-  for (const { functions, url } of result.filter((script) => script.url.startsWith(SOURCE))) {
-    const [folder] = /^(?:proxy\/)?[^/]+/.exec(url.slice(SOURCE.length));
-    for (const { ranges } of functions) counts.set(folder, (counts.get(folder) ?? 0) + ranges[0].count);
+/** Advances the clock without the checks of `CallWorld.run`, which call functions of the pods. */
+async function advance({ world }: CallWorld, forMs: number): Promise<void> {
+  for (let leftMs = forMs; leftMs > 0; leftMs -= STEP_MS) {
+    world.run(Math.min(leftMs, STEP_MS));
+    await Promise.resolve();
   }
-  return counts;
 }
 
-/** The work of a cluster with the calls, or at rest for the same time. */
-async function workOf(hasCalls: boolean): Promise<Map<string, number>> {
-  const run = new CallWorld(1, 3, { replication: { factor: 1 } });
+async function newCluster(): Promise<CallWorld> {
+  const run = new simulation.CallWorld(1, 3, { replication: { factor: 1 } });
   await run.run(4_000);
-  await takeCounts();
-  for (let index = 0; index < CALLS; index++) {
-    const call = hasCalls ? run.call('A') : undefined;
-    run.world.network.after(TALK_MS, () => call?.caller.hangUp());
-    await run.run(CALL_EVERY_MS);
-  }
-  await run.run(TALK_MS + AFTERMATH_MS);
-  if (hasCalls && run.cdrs.filter(({ cause }) => cause === 'bye').length !== CALLS)
-    throw new Error('some calls have failed');
-  return takeCounts();
+  return run;
 }
 
-const atRest = await workOf(false);
-const shares = [...(await workOf(true))].map(([folder, count]) => [
-  folder,
-  (count - (atRest.get(folder) ?? 0)) / CALLS,
-]);
-const total = Math.round(shares.reduce((sum, [, count]) => sum + count, 0));
-const folders = shares
-  .sort((one, other) => other[1] - one[1])
-  .map(([folder, count]) => [folder, Math.round(count)]);
-process.stdout.write(`${JSON.stringify({ total, folders: Object.fromEntries(folders) }, undefined, 2)}\n`);
+/** Takes the same time for any count. */
+async function placeCalls(run: CallWorld, count: number, placed: (call: CallEnds) => void): Promise<void> {
+  for (let index = 0; index < CALLS; index++) {
+    if (index < count) placed(run.call('A'));
+    await advance(run, CALL_EVERY_MS);
+  }
+}
+
+async function workOfCalls(count: number): Promise<Work> {
+  const run = await newCluster();
+  const work = await workOf(async () => {
+    await placeCalls(run, count, (call) => run.world.network.after(TALK_MS, () => call.caller.hangUp()));
+    await advance(run, TALK_MS + AFTERMATH_MS);
+  });
+  if (run.cdrs.filter(({ cause }) => cause === 'bye').length !== count) throw new Error('some calls have failed');
+  return work;
+}
+
+async function workOfTakeover(count: number): Promise<Work> {
+  const run = await newCluster();
+  const calls: CallEnds[] = [];
+  await placeCalls(run, count, (call) => calls.push(call));
+  await advance(run, AFTERMATH_MS);
+  const work = await workOf(() => {
+    run.world.node('A').crash();
+    return advance(run, AFTERMATH_MS);
+  });
+  if (calls.some(({ callee, caller }) => [caller, callee].some((end) => run.podOf(end) === 'A'))) throw new Error('some calls have not moved');
+  return work;
+}
+
+function shareOf(name: string): string {
+  return process.argv.includes('--functions') ? name : /^(?:proxy\/)?[^/]+/.exec(name)[0];
+}
+
+/** What each call adds to the amounts of a cluster without calls. */
+function summaryOf(withCalls: Amounts, without: Amounts): object {
+  const shares: Amounts = new Map();
+  for (const [name, amount] of withCalls) add(shares, shareOf(name), amount / CALLS);
+  for (const [name, amount] of without) add(shares, shareOf(name), -amount / CALLS);
+  const listed = [...shares]
+    .map(([name, amount]) => [name, Math.round(amount)] as const)
+    .filter(([, amount]) => amount !== 0)
+    .sort((one, other) => other[1] - one[1]);
+  const total = Math.round([...shares.values()].reduce((sum, amount) => sum + amount, 0));
+  return { total, shares: Object.fromEntries(listed) };
+}
+
+async function countsOf(measure: (count: number) => Promise<Work>): Promise<object> {
+  const without = await measure(0);
+  const { bytes, calls } = await measure(CALLS);
+  return { functionCalls: summaryOf(calls, without.calls), bytes: summaryOf(bytes, without.bytes) };
+}
+
+// The first calls compile their code, which allocates too.
+await workOfCalls(10);
+await workOfTakeover(10);
+const counts = { call: await countsOf(workOfCalls), takeover: await countsOf(workOfTakeover) };
+process.stdout.write(`${JSON.stringify(counts, undefined, 2)}\n`);
