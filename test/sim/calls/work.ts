@@ -5,7 +5,8 @@ import type { CallWorld } from './call-world.ts';
 import type { CallEnds } from './endpoints/people.ts';
 import { add, workOf, type Amounts, type Work } from './work-meter.ts';
 
-const CALLS = 200;
+/** The difference between two runs leaves out what pods do at rest, and what they do for any number of calls. */
+const CALLS = { few: 50, many: 250 };
 const CALL_EVERY_MS = 10;
 const TALK_MS = 2_000;
 /** Until the transactions have ended. */
@@ -23,14 +24,15 @@ async function advance({ world }: CallWorld, forMs: number): Promise<void> {
 }
 
 async function newCluster(): Promise<CallWorld> {
-  const run = new simulation.CallWorld(1, 3, { replication: { factor: 1 } });
+  const routes = [{ from: 'public', to: 'pbx', via: 'trunk' }];
+  const run = new simulation.CallWorld(1, 3, { replication: { factor: 1 }, routes });
   await run.run(4_000);
   return run;
 }
 
 /** Takes the same time for any count. */
 async function placeCalls(run: CallWorld, count: number, placed: (call: CallEnds) => void): Promise<void> {
-  for (let index = 0; index < CALLS; index++) {
+  for (let index = 0; index < CALLS.many; index++) {
     if (index < count) placed(run.call('A'));
     await advance(run, CALL_EVERY_MS);
   }
@@ -63,11 +65,12 @@ function shareOf(name: string): string {
   return process.argv.includes('--functions') ? name : /^(?:proxy\/)?[^/]+/.exec(name)[0];
 }
 
-/** What each call adds to the amounts of a cluster without calls. */
-function summaryOf(withCalls: Amounts, without: Amounts): object {
+/** What each further call adds. */
+function summaryOf(ofMany: Amounts, ofFew: Amounts): object {
+  const further = CALLS.many - CALLS.few;
   const shares: Amounts = new Map();
-  for (const [name, amount] of withCalls) add(shares, shareOf(name), amount / CALLS);
-  for (const [name, amount] of without) add(shares, shareOf(name), -amount / CALLS);
+  for (const [name, amount] of ofMany) add(shares, shareOf(name), amount / further);
+  for (const [name, amount] of ofFew) add(shares, shareOf(name), -amount / further);
   const listed = [...shares]
     .map(([name, amount]) => [name, Math.round(amount)] as const)
     .filter(([, amount]) => amount !== 0)
@@ -77,9 +80,9 @@ function summaryOf(withCalls: Amounts, without: Amounts): object {
 }
 
 async function countsOf(measure: (count: number) => Promise<Work>): Promise<object> {
-  const without = await measure(0);
-  const { bytes, calls } = await measure(CALLS);
-  return { functionCalls: summaryOf(calls, without.calls), bytes: summaryOf(bytes, without.bytes) };
+  const few = await measure(CALLS.few);
+  const { bytes, calls } = await measure(CALLS.many);
+  return { functionCalls: summaryOf(calls, few.calls), bytes: summaryOf(bytes, few.bytes) };
 }
 
 // The first calls compile their code, which allocates too.
