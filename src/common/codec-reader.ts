@@ -45,7 +45,7 @@ export class CodecReader {
       const byte = this.#message[this.#at++] ?? 0;
       value += (byte & 127) * weight;
       if (byte < 128) {
-        if (value <= Number.MAX_SAFE_INTEGER) return value;
+        if (Number.isSafeInteger(value)) return value;
         break;
       }
       weight *= 128;

@@ -40,12 +40,14 @@ export class CodecWriter {
   #text = '';
   #shared: string[] = [];
   #bytes: Uint8Array[] = [];
+  #bytesLength = 0;
 
   /** Starts a message after `prefixLength` bytes that the caller will fill in. */
   begin(prefixLength: number): void {
     this.#text = '';
     if (this.#shared.length > 0) this.#shared = [];
     if (this.#bytes.length > 0) this.#bytes = [];
+    this.#bytesLength = 0;
     this.#start = this.#at;
     this.#reserve(prefixLength + HEADER_LENGTH);
     this.#at += prefixLength + HEADER_LENGTH;
@@ -61,14 +63,23 @@ export class CodecWriter {
       this.#at = at + 2;
       return;
     }
-    this.#reserve(2 * MAX_VARINT);
-    this.#varint(key);
-    this.#varint(value);
+    this.number(key);
+    this.number(value);
   }
 
+  /** Writes a non-negative safe integer as a varint. */
   number(value: number): void {
-    this.#reserve(MAX_VARINT);
-    this.#varint(value);
+    if (this.#at + MAX_VARINT > this.#buffer.length) this.#move(MAX_VARINT);
+    let rest = value;
+    while (rest >= 0x8000_0000) {
+      this.#buffer[this.#at++] = (rest % 128) | 128;
+      rest = Math.floor(rest / 128);
+    }
+    while (rest >= 128) {
+      this.#buffer[this.#at++] = (rest & 127) | 128;
+      rest >>>= 7;
+    }
+    this.#buffer[this.#at++] = rest;
   }
 
   text(id: number, value: string): void {
@@ -91,6 +102,7 @@ export class CodecWriter {
   bytes(id: number, value: Uint8Array): void {
     this.field(id * KEY_STEP + Kind.Bytes, value.length);
     this.#bytes.push(value);
+    this.#bytesLength += value.length;
   }
 
   /** Returns the message with its prefix. */
@@ -106,14 +118,12 @@ export class CodecWriter {
 
   /** Appends the byte arrays. If the buffer has no room for them, the message gets memory of its own. */
   #appendBytes(): Uint8Array {
-    const message = this.#buffer.subarray(this.#start, this.#at);
-    let length = message.length;
-    for (const part of this.#bytes) length += part.length;
+    let at = this.#at - this.#start;
+    const length = at + this.#bytesLength;
     const hasRoom = this.#start + length <= this.#buffer.length;
     const whole = hasRoom ? this.#buffer.subarray(this.#start, this.#start + length) : new Uint8Array(length);
-    if (!hasRoom) whole.set(message);
+    if (!hasRoom) whole.set(this.#buffer.subarray(this.#start, this.#at));
     this.#at = hasRoom ? this.#start + length : this.#start;
-    let at = message.length;
     for (const part of this.#bytes) {
       whole.set(part, at);
       at += part.length;
@@ -127,19 +137,6 @@ export class CodecWriter {
     const { written } = encoder.encodeInto(this.#text, this.#buffer.subarray(this.#at));
     this.#at += written;
     return written;
-  }
-
-  #varint(value: number): void {
-    let rest = value;
-    while (rest >= 0x8000_0000) {
-      this.#buffer[this.#at++] = (rest % 128) | 128;
-      rest = Math.floor(rest / 128);
-    }
-    while (rest >= 128) {
-      this.#buffer[this.#at++] = (rest & 127) | 128;
-      rest >>>= 7;
-    }
-    this.#buffer[this.#at++] = rest;
   }
 
   #writeUint32(at: number, value: number): void {

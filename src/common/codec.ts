@@ -15,7 +15,7 @@ const writer = new CodecWriter();
 export interface FieldType<T> {
   /** The default value, which is not written; undefined if `create` makes the value of a missing field. */
   readonly absent: T | undefined;
-  readonly create?: () => T;
+  readonly create?: (() => T) | undefined;
   /** Whether the field occurs once for each item, so that `read` gets the list so far. */
   readonly isList?: boolean;
   write(id: number, value: T): void;
@@ -95,16 +95,9 @@ export function oneOf<const T extends string | number>(first: T, ...others: T[])
   };
 }
 
-/** A value that may be undefined. */
+/** A member of a struct that may be undefined, and is then not written. */
 export function optional<T>(type: FieldType<T>): FieldType<T | undefined> {
-  return {
-    absent: undefined,
-    isList: type.isList === true,
-    write: (id, value) => {
-      if (value !== undefined) type.write(id, value);
-    },
-    read: (reader, kind, values) => type.read(reader, kind, values),
-  };
+  return { ...type, absent: undefined, create: undefined };
 }
 
 export function list<T>(item: FieldType<T>): FieldType<T[]> {
