@@ -90,9 +90,8 @@ export class CopyStore {
   /** Registers a version that this pod's program holds; false if the record has ended. */
   put(key: string, epoch: number, version: number, nowMs: number): boolean {
     const held = this.#copies.get(key);
-    const copy = held ?? this.#add(key);
+    const copy = held ? this.#setVersion(held, epoch, version) : this.#add(key, epoch, version);
     if (copy === undefined) return false;
-    this.#setVersion(copy, epoch, version);
     this.unsaved?.put(copy.key, held === undefined);
     copy.bytes = undefined;
     copy.isStale = false;
@@ -105,9 +104,9 @@ export class CopyStore {
     if (item.ended) return this.end(item.key, nowMs, item.keepMs) ? 'ended' : 'older';
     const held = this.#copies.get(item.key);
     if (held && !isNewer(item, held)) return 'older';
-    const copy = held ?? this.#add(flat(item.key));
+    const { epoch, version } = item;
+    const copy = held ? this.#setVersion(held, epoch, version) : this.#add(flat(item.key), epoch, version);
     if (copy === undefined) return 'older';
-    this.#setVersion(copy, item.epoch, item.version);
     this.unsaved?.put(copy.key, held === undefined);
     // Not `slice`, which returns a view if this is a Buffer.
     copy.bytes = new Uint8Array(item.bytes);
@@ -118,7 +117,7 @@ export class CopyStore {
 
   /** Ends a record, and remembers that for `keepMs`; false if that changes nothing. */
   end(key: string, nowMs: number, keepMs: number = keepNewEndMs(nowMs)): boolean {
-    const hash = hashText(key);
+    const hash = this.#copies.get(key)?.hash ?? hashText(key);
     const isNew = this.ended.add(hash, keepMs, nowMs);
     if (isNew) this.#endAdded(hash);
     return this.delete(key) || isNew;
@@ -227,21 +226,22 @@ export class CopyStore {
     return items;
   }
 
-  /** Adds an entry for a record, whose version the caller sets; undefined if the record has ended. */
-  #add(key: string): Copy | undefined {
+  /** Adds an entry for a record; undefined if the record has ended. */
+  #add(key: string, epoch: number, version: number): Copy | undefined {
     const hash = hashText(key);
     if (this.ended.has(hash)) return undefined;
-    const copy = { key, hash, epoch: 0, version: 0, bytes: undefined, isStale: false, putAtSeconds: NEVER };
+    const copy = { key, hash, epoch, version, bytes: undefined, isStale: false, putAtSeconds: NEVER };
     this.#copies.set(key, copy);
     this.#toggle(copy);
     return copy;
   }
 
-  #setVersion(copy: Copy, epoch: number, version: number): void {
+  #setVersion(copy: Copy, epoch: number, version: number): Copy {
     this.#toggle(copy);
     copy.epoch = epoch;
     copy.version = version;
     this.#toggle(copy);
+    return copy;
   }
 
   #toggle({ hash, epoch, version }: Copy): void {

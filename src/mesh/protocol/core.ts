@@ -108,11 +108,12 @@ export class MeshCore {
     const stepMs = nowMs - this.nowMs;
     if (stepMs <= 0) return 0;
     const countedMs = Math.min(stepMs, this.settings.probeIntervalMs * 2);
-    if (this.#hasRun && nowMs - this.runAtMs > LATE.byMs) this.#lateAtMs = nowMs;
+    const lateMs = nowMs - this.runAtMs;
+    if (this.#hasRun && lateMs > LATE.byMs) this.#lateAtMs = nowMs;
     this.awakeMs += nowMs - this.#lateAtMs < LATE.forMs ? countedMs * LATE.share : countedMs;
     this.nowMs = nowMs;
     // Only a delay of more than a probe interval counts as a pause. A process that is merely busy is less late.
-    if (nowMs - this.runAtMs > this.settings.probeIntervalMs) this.wokeAtMs = nowMs;
+    if (lateMs > this.settings.probeIntervalMs) this.wokeAtMs = nowMs;
     return stepMs;
   }
 

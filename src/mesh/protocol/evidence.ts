@@ -115,7 +115,8 @@ export class Evidence {
     { majority, members }: { majority: number; members: readonly { pod: string }[] },
     forMs: number = STALL_LIMIT_MS,
   ): boolean {
-    let [answering, running] = [members.length, 0];
+    let answering = members.length;
+    let running = 0;
     for (const { pod } of members) {
       const peer = this.#core.peers.get(pod);
       if (!peer) continue;

@@ -11,9 +11,8 @@ export function reportProgress(core: MeshCore, { shard }: ShardState, tenure: Te
     tenure.heartbeatAtMs = -Infinity;
     core.emit({ kind: 'standbys', shard, inSync });
   }
-  for (const [pod, stream] of tenure.streams) {
-    const { acknowledged } = stream;
-    if (stream.state !== 'synced' || acknowledged <= tenure.acknowledged) continue;
+  for (const { acknowledged, pod, state } of tenure.streams.values()) {
+    if (state !== 'synced' || acknowledged <= tenure.acknowledged) continue;
     tenure.acknowledged = acknowledged;
     core.emit({ kind: 'acknowledged', shard, sequence: acknowledged, pod });
   }

@@ -59,6 +59,7 @@ export class ReplicationStreams {
    * turn of their event loops. Takes shards without pending changes off the set, and returns when the others are due.
    */
   flushDue(dirty: Set<ShardState>): number {
+    if (dirty.size === 0) return Infinity;
     let dueAtMs = Infinity;
     for (const state of dirty) {
       const { tenure } = state;
@@ -94,14 +95,14 @@ export class ReplicationStreams {
     tenure.flushed = tenure.log.sequence;
     tenure.prompt = false;
     if (tenure.streams.size === 0) return;
-    const receivers = [...tenure.streams].filter(([, stream]) => stream.state !== 'overrun');
+    const receivers = [...tenure.streams.values()].filter((stream) => stream.state !== 'overrun');
     if (receivers.length === 0) return;
     const keys = tenure.log.since(from);
     if (keys !== undefined) {
       this.#sendChanges(state, tenure, { keys, from, prompt }, receivers);
       return;
     }
-    for (const [, stream] of receivers) stream.state = 'overrun';
+    for (const stream of receivers) stream.state = 'overrun';
     reportProgress(this.#core, state, tenure);
   }
 
@@ -119,10 +120,10 @@ export class ReplicationStreams {
       this.#attach(state, tenure, peer);
       return;
     }
-    const stream = newStream('synced', position.sequence, this.#core.nowMs);
+    const stream = newStream(peer.pod, 'synced', position.sequence, this.#core.nowMs);
     tenure.streams.set(peer.pod, stream);
     if (keys.length > 0)
-      this.#sendChanges(state, tenure, { keys, from: position.sequence, prompt: true }, [[peer.pod, stream]]);
+      this.#sendChanges(state, tenure, { keys, from: position.sequence, prompt: true }, [stream]);
     reportProgress(this.#core, state, tenure);
   }
 
@@ -240,16 +241,16 @@ export class ReplicationStreams {
     state: ShardState,
     tenure: Tenure,
     part: { keys: string[]; from: number; prompt: boolean },
-    receivers: [string, StandbyStream][],
+    receivers: readonly StandbyStream[],
   ): void {
-    const peers = receivers.map(([pod]) => this.#core.peers.get(pod)).filter((peer) => peer !== undefined);
+    const peers = receivers.map(({ pod }) => this.#core.peers.get(pod)).filter((peer) => peer !== undefined);
     let from = part.from;
     do {
       const items = readChunk(this.#core, state, part.keys);
       const to = part.keys.length === 0 ? tenure.flushed : from;
       const { shard } = state;
       const prompt =
-        part.prompt || receivers.some(([, stream]) => stream.unacknowledgedBytes > PROMPT_ABOVE_BYTES);
+        part.prompt || receivers.some((stream) => stream.unacknowledgedBytes > PROMPT_ABOVE_BYTES);
       const length = this.#core.broadcast(peers, {
         kind: 'changes',
         shard,
@@ -259,18 +260,13 @@ export class ReplicationStreams {
         prompt,
         items,
       });
-      for (const [pod, stream] of receivers) this.#recordSent(state, pod, stream, { sequence: to, length });
+      for (const stream of receivers) this.#recordSent(state, stream, { sequence: to, length });
       from = to;
     } while (part.keys.length > 0);
-    if (receivers.some(([, stream]) => stream.state === 'overrun')) reportProgress(this.#core, state, tenure);
+    if (receivers.some((stream) => stream.state === 'overrun')) reportProgress(this.#core, state, tenure);
   }
 
-  #recordSent(
-    state: ShardState,
-    pod: string,
-    stream: StandbyStream,
-    frame: { sequence: number; length: number },
-  ): void {
+  #recordSent(state: ShardState, stream: StandbyStream, frame: { sequence: number; length: number }): void {
     stream.sent = frame.sequence;
     stream.unacknowledged.push(frame);
     stream.unacknowledgedBytes += frame.length;
@@ -278,7 +274,7 @@ export class ReplicationStreams {
     stream.state = 'overrun';
     this.#core.note(
       'standby-overrun',
-      { shard: state.shard, pod },
+      { shard: state.shard, pod: stream.pod },
       'standby is too slow and gets no changes until it has caught up',
     );
   }
@@ -286,7 +282,7 @@ export class ReplicationStreams {
   /** Starts to replicate to a standby: compares its copy while new changes already flow. */
   #attach(state: ShardState, tenure: Tenure, peer: Peer): void {
     this.flush(state, tenure);
-    tenure.streams.set(peer.pod, newStream('comparing', tenure.flushed, this.#core.nowMs));
+    tenure.streams.set(peer.pod, newStream(peer.pod, 'comparing', tenure.flushed, this.#core.nowMs));
     this.#repairs.start(state, peer, 'attach');
     reportProgress(this.#core, state, tenure);
   }
@@ -343,8 +339,14 @@ function acknowledgeFrames(stream: StandbyStream, sequence: number): void {
     stream.unacknowledgedBytes -= stream.unacknowledged.shift()?.length ?? 0;
 }
 
-function newStream(state: StandbyStream['state'], sequence: number, nowMs: number): StandbyStream {
+function newStream(
+  pod: string,
+  state: StandbyStream['state'],
+  sequence: number,
+  nowMs: number,
+): StandbyStream {
   return {
+    pod,
     state,
     sent: sequence,
     acknowledged: state === 'synced' ? sequence : 0,

@@ -44,6 +44,7 @@ export type StreamState = 'comparing' | 'repairing' | 'synced' | 'overrun';
 
 /** The owner's ordered stream to one standby. */
 export interface StandbyStream {
+  readonly pod: string;
   state: StreamState;
   sent: number;
   acknowledged: number;
