@@ -33,7 +33,7 @@ export function audioStreamOf(sdp: string): AudioStream {
   const host = stream.connection?.address;
   return {
     address: host === undefined ? '' : formatHostPort(host, stream.port),
-    codecs: codecsOf(stream.text).map(({ name }) => name),
+    codecs: [...encodingsOf(stream.text).values()].filter(isCodec),
   };
 }
 
@@ -51,13 +51,18 @@ export function agreedCodec(caller: AudioStream, callee: AudioStream): string {
 /** The codecs of a stream with their payload types, the preferred one first. */
 export function codecsOf(stream: string): { name: string; type: string }[] {
   const codecs: { name: string; type: string }[] = [];
-  for (const [type, name] of encodingsOf(stream)) if (!NO_CODEC.test(name)) codecs.push({ name, type });
+  for (const [type, name] of encodingsOf(stream)) if (isCodec(name)) codecs.push({ name, type });
   return codecs;
+}
+
+function isCodec(name: string): boolean {
+  return !NO_CODEC.test(name);
 }
 
 /** The names and clock rates of all formats of a stream by payload type, the preferred one first. */
 export function encodingsOf(stream: string): Map<string, string> {
-  const [named, encodings] = [new Map<string, string>(), new Map<string, string>()];
+  const named = new Map<string, string>();
+  const encodings = new Map<string, string>();
   for (let map = RTPMAP.exec(stream); map; map = RTPMAP.exec(stream)) named.set(map[1] ?? '', map[2] ?? '');
   for (const format of FORMATS.exec(stream)?.[1]?.trim().split(' ') ?? [])
     if (format !== '') encodings.set(format, named.get(format) ?? STATIC_TYPES.get(format) ?? format);

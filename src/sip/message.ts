@@ -127,8 +127,9 @@ export class SipMessage {
 
   /** Number of header fields with this id. */
   count(id: HeaderId): number {
+    const { ids } = this.headers;
     let lines = 0;
-    for (const other of this.headers.ids) if (other === id) lines++;
+    for (let line = ids.indexOf(id); line >= 0; line = ids.indexOf(id, line + 1)) lines++;
     return lines;
   }
 

@@ -6,8 +6,6 @@ import { parseVia } from './via.ts';
 /** The fault of a message as a reason phrase; undefined for a correct message. */
 export type Fault = string | undefined;
 
-type Check = (message: SipMessage) => Fault;
-
 /** Header fields that every message has (RFC 3261 §8.1.1, §8.2.6.2). */
 const MANDATORY: readonly HeaderId[] = [H.Via, H.From, H.To, H.CallId, H.CSeq];
 
@@ -27,48 +25,44 @@ const ADDRESS_LISTS: readonly HeaderId[] = [H.Contact, H.Route, H.RecordRoute];
 const RFC1123_DATE =
   /^(?:Mon|Tue|Wed|Thu|Fri|Sat|Sun), \d\d (?:Jan|Feb|Mar|Apr|May|Jun|Jul|Aug|Sep|Oct|Nov|Dec) \d{4} \d\d:\d\d:\d\d GMT$/i;
 
-/** The checks that any message must pass to be matched and forwarded. The most basic fault is reported first. */
-const BASIC: readonly Check[] = [
-  malformedLine,
-  missingOrRepeatedHeader,
-  malformedVia,
-  malformedCSeq,
-  malformedContentLength,
-];
-
-/** A relay ignores faults in header fields that it does not use (RFC 3261 §16.3 item 1). */
-const RELAYED_REQUEST: readonly Check[] = [
-  ...BASIC,
-  malformedRelayedParty,
-  malformedCallId,
-  malformedTarget,
-  malformedRecordRoute,
-];
-
-const REQUEST: readonly Check[] = [
-  ...BASIC,
-  malformedParty,
-  malformedCallId,
-  malformedAddressList,
-  malformedDate,
-];
-
 /** The first fault in the header fields of a request, for a relay or for the element that processes it. */
 export function requestFault(request: SipMessage, isRelayed: boolean): Fault {
-  return firstFault(request, isRelayed ? RELAYED_REQUEST : REQUEST);
+  return basicFault(request) ?? (isRelayed ? faultForRelay(request) : faultForRecipient(request));
 }
 
 /** The first fault for which a response cannot be matched to its request or forwarded. */
 export function responseFault(response: SipMessage): Fault {
-  return firstFault(response, BASIC);
+  return basicFault(response);
 }
 
-function firstFault(message: SipMessage, checks: readonly Check[]): Fault {
-  for (const check of checks) {
-    const fault = check(message);
-    if (fault !== undefined) return fault;
-  }
-  return undefined;
+/** The checks that any message must pass to be matched and forwarded. The most basic fault is reported first. */
+function basicFault(message: SipMessage): Fault {
+  return (
+    malformedLine(message) ??
+    missingOrRepeatedHeader(message) ??
+    malformedVia(message) ??
+    malformedCSeq(message) ??
+    malformedContentLength(message)
+  );
+}
+
+/** A relay ignores faults in header fields that it does not use (RFC 3261 §16.3 item 1). */
+function faultForRelay(request: SipMessage): Fault {
+  return (
+    malformedRelayedParty(request) ??
+    malformedCallId(request) ??
+    malformedTarget(request) ??
+    malformedRecordRoute(request)
+  );
+}
+
+function faultForRecipient(request: SipMessage): Fault {
+  return (
+    malformedParty(request) ??
+    malformedCallId(request) ??
+    malformedAddressList(request) ??
+    malformedDate(request)
+  );
 }
 
 function isAddress(value: string): boolean {
