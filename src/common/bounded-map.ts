@@ -29,7 +29,8 @@ export class BoundedMap<Key, Value> {
   }
 
   get size(): number {
-    if (this.#oldest) this.#trim();
+    // Only `set` can exceed the other bounds.
+    if (this.#oldest && this.#bounds.age) this.#trim();
     return this.#entries.size;
   }
 

@@ -18,14 +18,16 @@ export class RepeatedTask {
   wake(): void {
     if (this.#isWaiting) return;
     this.#isWaiting = true;
-    this.#wheel.set(this.#intervalMs, () => {
-      this.#isWaiting = false;
-      let hasMore = true;
-      try {
-        hasMore = this.#run();
-      } finally {
-        if (hasMore) this.wake();
-      }
-    });
+    this.#wheel.set(this.#intervalMs, this.#turn);
   }
+
+  readonly #turn = (): void => {
+    this.#isWaiting = false;
+    let hasMore = true;
+    try {
+      hasMore = this.#run();
+    } finally {
+      if (hasMore) this.wake();
+    }
+  };
 }

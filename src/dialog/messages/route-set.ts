@@ -9,7 +9,7 @@ export interface RoutedTarget {
 
 /** Request-URI and Route values of a request to a leg's endpoint (RFC 3261 §12.2.1.1). */
 export function routedTarget(leg: Pick<Leg, 'remoteTarget' | 'routeSet'>): RoutedTarget {
-  const [first] = leg.routeSet;
+  const first = leg.routeSet[0];
   if (first === undefined || uriParam(uriOf(first), 'lr') !== undefined)
     return { requestUri: leg.remoteTarget, routes: leg.routeSet };
   // A strict router expects itself in the Request-URI and the target in the last Route.
@@ -21,6 +21,6 @@ export function routedTarget(leg: Pick<Leg, 'remoteTarget' | 'routeSet'>): Route
 
 /** URI of the next hop of a request to a leg's endpoint (RFC 3261 §8.1.2). */
 export function nextHopUri(leg: Leg): string {
-  const [first] = leg.routeSet;
+  const first = leg.routeSet[0];
   return first === undefined ? leg.remoteTarget : uriOf(first);
 }

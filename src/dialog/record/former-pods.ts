@@ -8,8 +8,8 @@ export function noteFormerPods(
   record: EditableRecord,
   { pod, previous }: { pod: string; previous: string },
 ): void {
-  const [caller, callee] = record.legs;
-  const pods = [caller.home.pod, callee.home.pod, previous].filter((each) => each !== '' && each !== pod);
-  const added = new Set(pods.filter((each) => !record.formerPods.includes(each)));
-  record.formerPods = [...record.formerPods, ...added];
+  const { legs } = record;
+  for (const each of [legs[0].home.pod, legs[1].home.pod, previous])
+    if (each !== '' && each !== pod && !record.formerPods.includes(each))
+      record.formerPods = [...record.formerPods, each];
 }

@@ -12,7 +12,7 @@ const VALUE_BYTES = 40;
 export function recordBytes(record: DialogRecord): number {
   const { legs, open, reasonPhrase, requestUri, sentRequestUri, subscription } = record;
   let bytes = RECORD_BYTES + reasonPhrase.length + requestUri.length + sentRequestUri.length;
-  for (const leg of legs) bytes += legBytes(leg);
+  bytes += legBytes(legs[0]) + legBytes(legs[1]);
   for (const rewrite of record.rewrites) bytes += answeredBytes(rewrite);
   for (const request of open) bytes += openBytes(request);
   if (record.replacement) bytes += replacementBytes(record.replacement);

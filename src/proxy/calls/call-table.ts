@@ -293,12 +293,19 @@ export class CallTable {
 export function limitKeysOf(record: DialogRecord): string[] {
   const { callerReplacement, legs, replacement, route, subscription, target } = record;
   if (subscription) return [];
-  const keys = [route, loginKey(firstCallerOf(record))];
-  if (legs[0].sharedSource !== '') keys.push(legs[0].target);
-  if (!replacement?.dialled) keys.push(target);
-  for (const dialled of [replacement?.dialled, callerReplacement?.dialled])
-    if (dialled) keys.push(dialled.route, dialled.target, loginKey(dialled));
+  const keys = [
+    route,
+    loginKey(firstCallerOf(record)),
+    legs[0].sharedSource && legs[0].target,
+    replacement?.dialled ? '' : target,
+  ];
+  if (replacement?.dialled) keys.push(...dialledKeys(replacement.dialled));
+  if (callerReplacement?.dialled) keys.push(...dialledKeys(callerReplacement.dialled));
   return keys.filter((key) => key !== '');
+}
+
+function dialledKeys(dialled: DialledLeg): string[] {
+  return [dialled.route, dialled.target, loginKey(dialled)];
 }
 
 function loginKey({ login = '' }: Pick<DialledLeg, 'login'>): string {

@@ -8,7 +8,7 @@ import { parseUri } from '../../sip/index.ts';
 import { EDIT } from '../base/edit-key.ts';
 import type { Server, ServerPath } from '../routing/targets/server.ts';
 import type { Servers } from '../routing/targets/servers.ts';
-import { BOTH_LEGS, type Call } from './call.ts';
+import type { Call } from './call.ts';
 
 /** The index in `Call.servers`, after those of the two legs, of the other server in a replacement. */
 const REPLACED = 2;
@@ -40,7 +40,8 @@ export class ServerCalls {
 
   /** Counts a call at the servers that its record names now. */
   count(call: Call): void {
-    for (const leg of BOTH_LEGS) this.#move(call, leg, this.#serverOf(call, leg));
+    this.#move(call, 0, this.#serverOf(call, 0));
+    this.#move(call, 1, this.#serverOf(call, 1));
     this.#move(
       call,
       REPLACED,
@@ -50,7 +51,8 @@ export class ServerCalls {
   }
 
   discount(call: Call): void {
-    for (const leg of BOTH_LEGS) this.#move(call, leg, undefined);
+    this.#move(call, 0, undefined);
+    this.#move(call, 1, undefined);
     this.#move(call, REPLACED, undefined);
   }
 

@@ -386,8 +386,10 @@ function timeText(ms: number): string {
   const number = Math.floor(ms / DAY_MS);
   if (number !== day.number) day = { number, start: new Date(ms).toISOString().slice(0, -CLOCK.length) };
   const inDay = Math.floor(ms) - number * DAY_MS;
-  const [hour, minute, second] = [inDay / 3_600_000, (inDay / 60_000) % 60, (inDay / 1000) % 60];
-  return `${day.start}${digits(hour)}:${digits(minute)}:${digits(second)}.${digits(inDay % 1000, 3)}Z`;
+  const time = [digits(inDay / 3_600_000), digits((inDay / 60_000) % 60), digits((inDay / 1000) % 60)].join(
+    ':',
+  );
+  return `${day.start}${time}.${digits(inDay % 1000, 3)}Z`;
 }
 
 function digits(value: number, length = 2): string {

@@ -1,6 +1,6 @@
 import { BoundedMap } from '../../common/bounded-map.ts';
 import { SIP_PORT } from '../../common/transport.ts';
-import { flat, type SipMessage } from '../../sip/index.ts';
+import type { SipMessage } from '../../sip/index.ts';
 import type { TargetHosts } from './dns/target-hosts.ts';
 import type { Flow } from './flow.ts';
 
@@ -45,7 +45,8 @@ export class TranslatedFlows {
     const key = keyOf(flow);
     const known = this.#uses.get(key);
     if (!begins && !known) return;
-    const sender = via ? flat(`${via.host}:${via.port ?? SIP_PORT}`) : known?.sender;
+    // Like `flat`, join() makes a string that does not keep the message in memory.
+    const sender = via ? [via.host, via.port ?? SIP_PORT].join(':') : known?.sender;
     const isOther = known?.sender !== undefined && known.sender !== sender;
     this.#hasAny = true;
     this.#uses.set(key, { sinceMs: isOther ? this.#nowMs() : (known ?? this.#idle()).sinceMs, sender });
@@ -61,5 +62,5 @@ export class TranslatedFlows {
 }
 
 function keyOf({ address, listener, port }: Flow): string {
-  return flat(`${listener} ${address} ${port}`);
+  return [listener, address, port].join(' ');
 }

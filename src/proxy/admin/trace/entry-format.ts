@@ -31,7 +31,7 @@ export function messageHead(
   direction: Direction,
   { address, listener, port, target = '', transport }: Flow,
 ): string {
-  return `${direction} ${transport} ${address} ${String(port)} ${listener} ${target}`;
+  return [direction, transport, address, port, listener, target].join(' ');
 }
 
 export function readMessageHead({ head }: Entry): { direction: Direction; flow: Flow } {
@@ -65,7 +65,7 @@ export function readDecision({ head, text }: Entry): StoredDecision {
 
 /** The Call-IDs of a call, the caller's first. */
 function callIdsOf(record: DialogRecord): string[] {
-  return [...new Set([firstCallerOf(record), ...record.legs].map(({ callId }) => callId))];
+  return [...new Set([firstCallerOf(record).callId, record.legs[0].callId, record.legs[1].callId])];
 }
 
 /** A decision with all that a ladder needs of a call whose messages are gone. */
