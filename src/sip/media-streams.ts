@@ -37,9 +37,14 @@ export function parseStreams(sdp: string): MediaStreams {
   const streams: MediaStream[] = [];
   while (start < sdp.length) {
     const text = sdp.slice(start, nextStream(sdp, start));
-    const [, digits = '0', protocol = ''] = MEDIA_LINE.exec(text) ?? [];
-    const port = Number(digits) > MAX_PORT ? 0 : Number(digits);
-    streams.push({ text, port, protocol, connection: connectionIn(text) ?? shared });
+    const line = MEDIA_LINE.exec(text);
+    const port = Number(line?.[1] ?? 0);
+    streams.push({
+      text,
+      port: port > MAX_PORT ? 0 : port,
+      protocol: line?.[2] ?? '',
+      connection: connectionIn(text) ?? shared,
+    });
     start += text.length;
   }
   return { session, streams };
@@ -57,9 +62,10 @@ export function mediaFamilyOf(sdp: string): 4 | 6 | undefined {
 
 /** Parses the first `c=` line. Some endpoints mix up IP4 and IP6, so the family is taken from the address itself. */
 function connectionIn(lines: string): Connection | undefined {
-  const [, type, address] = CONNECTION_LINE.exec(lines) ?? [];
+  const line = CONNECTION_LINE.exec(lines);
+  const address = line?.[2];
   if (address === undefined) return undefined;
   if (isIPv4(address)) return { family: 4, address };
   if (isIPv6(address)) return { family: 6, address };
-  return { family: type === '6' ? 6 : 4, address: undefined };
+  return { family: line?.[1] === '6' ? 6 : 4, address: undefined };
 }

@@ -121,8 +121,7 @@ export class SipMessage {
   /** Elements of the comma lists in all header fields with this id. */
   list(id: HeaderId): string[] {
     const values = this.all(id);
-    const areElements = values.every((value) => value !== '' && !value.includes(','));
-    return areElements ? values : values.flatMap((value) => splitList(value));
+    return values.every(isOneElement) ? values : values.flatMap(splitList);
   }
 
   /** Number of header fields with this id. */
@@ -214,6 +213,10 @@ export class SipMessage {
   #firstContact(): string {
     return (this.#contactValue ??= firstOfList(this.get(H.Contact) ?? ''));
   }
+}
+
+function isOneElement(value: string): boolean {
+  return value !== '' && !value.includes(',');
 }
 
 /** Parameters of a Contact that belong to a registration or redirection (RFC 3261 §20.10). */

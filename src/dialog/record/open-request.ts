@@ -50,7 +50,8 @@ export function isBusy(record: DialogRecord): boolean {
  * Whether the caller has yet to acknowledge the 2xx to its initial INVITE. That INVITE stays first among the open
  * requests, and keeps its 2xx only until the ACK. A replacement or transfer empties the list, but follows the first ACK.
  */
-export function lacksFirstAck({ callerReplacement, open: [first], replacement }: DialogRecord): boolean {
+export function lacksFirstAck({ callerReplacement, open, replacement }: DialogRecord): boolean {
+  const first = open[0];
   return first?.from === 0 && first.answer !== '' && !hasBegun(replacement) && !hasBegun(callerReplacement);
 }
 

@@ -77,7 +77,8 @@ export function matches(record: DialogRecord, filter: DialogFilter, pod: string,
 
 /** What a call can be selected by. */
 export function factsOf(record: DialogRecord): CallFacts {
-  const [caller, callee] = [firstCallerOf(record), record.legs[1]];
+  const caller = firstCallerOf(record);
+  const callee = record.legs[1];
   return {
     shard: record.shard,
     callIds: [caller.callId, callee.callId, ...(caller === record.legs[0] ? [] : [record.legs[0].callId])],

@@ -89,7 +89,8 @@ export interface CdrContext {
 export function cdrOfCall(record: DialogRecord, end: CallEnd, context: CdrContext): Cdr {
   const { cluster, pod } = context;
   const { formerPods, legs, replacement } = record;
-  const [caller, callee] = [firstCallerOf(record), replacement?.first ?? legs[1]];
+  const caller = firstCallerOf(record);
+  const callee = replacement?.first ?? legs[1];
   const endGuessed = end.isGuess === true;
   const { lastAlive, ...times } = allTimesOf(record, end, context);
   const { statusLine, calleeStatusLine } = statusLinesOf(record, end);

@@ -160,7 +160,8 @@ export class MediaRelays {
   /** Starts to ping the relay of a call that has come from another pod, if that relay is no longer in the config. */
   retain({ legs, media }: DialogRecord): void {
     if (!media || this.isUsable(media.target, relayOf(media)) || this.isRetired(media)) return;
-    const [{ target }, address] = [media, relayOf(media)];
+    const { target } = media;
+    const address = relayOf(media);
     if (!this.#targets.has(target) || this.isListed(target, address) || this.isRemote(address)) return;
     // Only the description that an endpoint has got still has the external address.
     const known = legs.find(({ listener }) => this.#parts.listeners.isExternal(listener))?.sdpSent ?? '';

@@ -23,7 +23,8 @@ export function mediaDoubtOf({ address, media = '' }: AudioEnd, other: AudioEnd)
   const wanted = hostOf(media);
   // The unspecified address puts a call on hold.
   if (['', '0.0.0.0', '::'].includes(wanted) || scopeOf(wanted) === 'public') return undefined;
-  const [own, far] = [hostOf(address), hostOf(other.media ?? '')];
+  const own = hostOf(address);
+  const far = hostOf(other.media ?? '');
   if (far === '') return undefined;
   const asks = `asks for audio at the private address ${wanted}`;
   const isFarPublic = scopeOf(far) === 'public';

@@ -64,7 +64,8 @@ export class CapturedEvents implements MessageTap, DecisionTap {
   aboutCall(record: DialogRecord, code: DecisionCode, text: string): void {
     this.#parts.recent.aboutCall(record, code, text);
     if (!this.listener) return;
-    const [caller, callee] = [firstCallerOf(record), record.legs[1]];
+    const caller = firstCallerOf(record);
+    const callee = record.legs[1];
     if (callee.callId !== caller.callId) this.#remember(callee.callId, caller.callId);
     this.#showDecision(caller.callId, code, text);
   }

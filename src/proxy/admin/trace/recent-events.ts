@@ -105,7 +105,8 @@ export class RecentEvents implements MessageTap, DecisionTap {
     if (this.#isOff) return;
     const { buffer } = this;
     const { legs, subscription } = record;
-    const [caller, callee] = [firstCallerOf(record), legs[1]];
+    const caller = firstCallerOf(record);
+    const callee = legs[1];
     const traffic = subscription ? 'requests' : 'calls';
     const keys = [this.#keyOf(callee.callId), this.#keyOf(caller.callId)];
     for (const key of keys) this.#accepted.add(key, traffic);

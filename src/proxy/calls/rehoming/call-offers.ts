@@ -202,7 +202,8 @@ export class CallOffers implements OwnOffers {
    */
   notify(event: RehomeEvent): void {
     const { calls, runtime } = this.#parts;
-    const [call, job] = [this.#call, this.#job];
+    const call = this.#call;
+    const job = this.#job;
     if (this.#run.isCurrent) this.#review();
     for (const effect of next(job, event, runtime.wallMs(), () => runtime.random.next()))
       this.#perform(effect);
@@ -218,7 +219,8 @@ export class CallOffers implements OwnOffers {
   #review(): boolean {
     const { calls, siteReach } = this.#parts;
     const { legs, record, state } = this.#job;
-    if (state !== 'active') return false;
+    const wasLeftAlone = legs[0].isLeftAlone || legs[1].isLeftAlone || calls.isLeftAlone(this.#call);
+    if (state !== 'active' || !(wasLeftAlone || siteReach.hasOutage)) return false;
     const replaced = this.#call.slot.current?.leg;
     let hasChanged = false;
     for (const progress of legs) {

@@ -179,7 +179,8 @@ export class Traffic {
   }
 
   #ofCallee(callee: Callee): CallTally[] {
-    const [peer, { server }] = [peerOf(callee), callee];
+    const peer = peerOf(callee);
+    const { server } = callee;
     const whole = this.#tallyOf(peer, '');
     return server ? [whole, this.#tallyOf(peer, formatHostPort(server.address, server.port))] : [whole];
   }

@@ -407,7 +407,8 @@ function patienceBefore(first: Path, second: Path | undefined): number | undefin
  * which the endpoint sends its requests stays in use whatever its URI says, since a load balancer may have ended its TLS.
  */
 function keepsFlow(leg: Leg): boolean {
-  const [isStream, isConnected] = [leg.transport !== 'UDP', leg.connectedTo !== ''];
+  const isStream = leg.transport !== 'UDP';
+  const isConnected = leg.connectedTo !== '';
   return (isStream && isConnected) || ((isStream || isConnected) && !lacksTls(leg));
 }
 
