@@ -11,8 +11,8 @@ export interface Work {
 }
 
 const SOURCE = new URL('../../../src/', import.meta.url).href;
-/** The totals of two runs differ by less than 1 %. */
-const SAMPLE_EVERY_BYTES = 512;
+/** The samples are random, so the totals of two runs differ by about 1 %. */
+const SAMPLE_EVERY_BYTES = 256;
 
 // Only functions that are compiled after this are counted. V8 optimizes none of them, so it saves no allocation either.
 const session = new Session();
@@ -49,7 +49,11 @@ async function takeCalls(): Promise<Amounts> {
 }
 
 /** What Node and the packages allocate counts for their caller. What the simulation allocates counts for nobody. */
-function addBytes(bytes: Amounts, node: HeapProfiler.SamplingHeapProfileNode, caller: string | undefined): void {
+function addBytes(
+  bytes: Amounts,
+  node: HeapProfiler.SamplingHeapProfileNode,
+  caller: string | undefined,
+): void {
   const { functionName, url } = node.callFrame;
   const isLibrary = !url.startsWith('file:') || url.includes('/node_modules/');
   const own = url.startsWith(SOURCE) ? nameOf(url, functionName) : undefined;
