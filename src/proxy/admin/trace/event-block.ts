@@ -42,8 +42,8 @@ export class EventBlock {
     const textBytes = Math.min(text.length, MAX_TEXT_BYTES);
     const trailer = this.#used + headBytes + textBytes;
     if (trailer + TRAILER_BYTES > BLOCK_BYTES) return false;
-    this.#bytes.write(head, this.#used, headBytes, 'latin1');
-    this.#bytes.write(text, this.#used + headBytes, textBytes, 'latin1');
+    this.#bytes.write(head.slice(0, headBytes), this.#used, 'latin1');
+    this.#bytes.write(text.slice(0, textBytes), this.#used + headBytes, 'latin1');
     const view = this.#view;
     view.setFloat64(trailer + AT.number, number);
     view.setFloat64(trailer + AT.atMs, atMs);
