@@ -344,7 +344,7 @@ export const PLANTED_FAULTS: Readonly<Record<string, PlantedFault>> = {
     shows: 'left the call with RTP/AVP',
   },
   'a server that passes re-INVITEs on is re-homed by one': {
-    edits: [['policy/rehoming/user-agents.ts', "['freeswitch', 'passesReinvitesOn'],", '']],
+    edits: [['policy/rehoming/user-agents.ts', 'PASS_REINVITES_ON.test(leg.userAgent)', 'false']],
     faults: 'crash',
     needs: ['likeFreeSwitch'],
     shows: 'in a coupled call',
