@@ -1,17 +1,31 @@
 import { execFile } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
-import { expect, test } from '@jest/globals';
+import { beforeAll, expect, test } from '@jest/globals';
 
-/** A commit that raises this says why. `node test/sim/calls/work.ts` shows where the work is. */
-const RECORDED_CALLS_OF_FUNCTIONS = 11_260;
-/** Small changes need no new record. Several of them add up to one. */
-const MARGIN = 0.02;
+/** A commit that raises one of these says why. `work.ts` shows where the work is. */
+const RECORDED = [
+  ['call', 'functionCalls', 7_580],
+  ['call', 'bytes', 233_000],
+  ['takeover', 'functionCalls', 3_640],
+  ['takeover', 'bytes', 118_000],
+] as const;
+/** Small changes need no new record. Several of them add up to one. The bytes are estimated from samples. */
+const MARGINS = { functionCalls: 0.02, bytes: 0.05 };
 
-test('a plain call with one copy takes about as much work as is recorded', async () => {
+let counts: Record<string, Record<string, { total: number }>>;
+
+beforeAll(async () => {
   const program = fileURLToPath(new URL('work.ts', import.meta.url));
   const { stdout } = await promisify(execFile)(process.execPath, [program], { env: {} });
-  const { total } = JSON.parse(stdout);
-  expect(total).toBeLessThanOrEqual((1 + MARGIN) * RECORDED_CALLS_OF_FUNCTIONS);
-  expect(total).toBeGreaterThan((1 - MARGIN) * RECORDED_CALLS_OF_FUNCTIONS);
+  counts = JSON.parse(stdout);
 });
+
+test.each(RECORDED)(
+  'a plain %s with one copy takes about as many %s as are recorded',
+  (job, unit, recorded) => {
+    const { total } = counts[job][unit];
+    expect(total).toBeLessThanOrEqual((1 + MARGINS[unit]) * recorded);
+    expect(total).toBeGreaterThan((1 - MARGINS[unit]) * recorded);
+  },
+);

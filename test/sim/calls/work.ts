@@ -1,6 +1,6 @@
 // Prints the work of three pods for one plain call, and for the takeover of one call, as JSON: the calls of functions in src, and the bytes that
 // they allocate. Each count has a total and its shares by folder, or with --functions by function. The pods run on the virtual clock, so the counts
-// depend on the code alone.
+// do not depend on the machine.
 import type { CallWorld } from './call-world.ts';
 import type { CallEnds } from './endpoints/people.ts';
 import { add, workOf, type Amounts, type Work } from './work-meter.ts';
@@ -44,7 +44,8 @@ async function workOfCalls(count: number): Promise<Work> {
     await placeCalls(run, count, (call) => run.world.network.after(TALK_MS, () => call.caller.hangUp()));
     await advance(run, TALK_MS + AFTERMATH_MS);
   });
-  if (run.cdrs.filter(({ cause }) => cause === 'bye').length !== count) throw new Error('some calls have failed');
+  if (run.cdrs.filter(({ cause }) => cause === 'bye').length !== count)
+    throw new Error('some calls have failed');
   return work;
 }
 
@@ -57,7 +58,8 @@ async function workOfTakeover(count: number): Promise<Work> {
     run.world.node('A').crash();
     return advance(run, AFTERMATH_MS);
   });
-  if (calls.some(({ callee, caller }) => [caller, callee].some((end) => run.podOf(end) === 'A'))) throw new Error('some calls have not moved');
+  if (calls.some(({ callee, caller }) => [caller, callee].some((end) => run.podOf(end) === 'A')))
+    throw new Error('some calls have not moved');
   return work;
 }
 
