@@ -219,8 +219,7 @@ export class CallOffers implements OwnOffers {
   #review(): boolean {
     const { calls, siteReach } = this.#parts;
     const { legs, record, state } = this.#job;
-    const wasLeftAlone = legs[0].isLeftAlone || legs[1].isLeftAlone || calls.isLeftAlone(this.#call);
-    if (state !== 'active' || !(wasLeftAlone || siteReach.hasOutage)) return false;
+    if (state !== 'active' || !this.#mayBeLeftAlone()) return false;
     const replaced = this.#call.slot.current?.leg;
     let hasChanged = false;
     for (const progress of legs) {
@@ -233,6 +232,13 @@ export class CallOffers implements OwnOffers {
     }
     calls.setLeftAlone(this.#call, legs[0].isLeftAlone && legs[1].isLeftAlone);
     return hasChanged;
+  }
+
+  /** Whether there is a network partition, or the call still has a mark from one. */
+  #mayBeLeftAlone(): boolean {
+    const { calls, siteReach } = this.#parts;
+    const { legs } = this.#job;
+    return legs[0].isLeftAlone || legs[1].isLeftAlone || calls.isLeftAlone(this.#call) || siteReach.hasOutage;
   }
 
   #perform(effect: RehomeEffect): void {
