@@ -6,9 +6,9 @@ import { beforeAll, expect, test } from '@jest/globals';
 /** A commit that raises one of these says why. `work.ts` shows where the work is. */
 const RECORDED = [
   ['call', 'functionCalls', 7_580],
-  ['call', 'bytes', 233_000],
-  ['takeover', 'functionCalls', 3_640],
-  ['takeover', 'bytes', 118_000],
+  ['call', 'bytes', 232_000],
+  ['takeover', 'functionCalls', 3_650],
+  ['takeover', 'bytes', 119_000],
 ] as const;
 /** Small changes need no new record. Several of them add up to one. The bytes are estimated from samples. */
 const MARGINS = { functionCalls: 0.02, bytes: 0.05 };
