@@ -80,18 +80,23 @@ describe('ForwardedRequests', () => {
     expect(forwarded.size).toBe(1);
   });
 
-  test('keeps a later request from another pod until the first pod has caught up', () => {
+  test('keeps a later request from another pod until the first pod has caught up, and the sender repeats no more', () => {
     const first = pending('1');
     const later = message(pending('2').request.text.replace(/CSeq: \d+/, `CSeq: ${first.request.cseq + 1}`));
     const waits = [];
     const stalled = { wait: (_pod, done) => waits.push(done) } as never;
     const isHeldAt = (nowMs: number): boolean =>
-      forwarded.hasEarlierElsewhere(later, 'c', nowMs, { mesh: { isStuck: () => false }, stalled });
+      forwarded.hasEarlierElsewhere(later, 'c', nowMs, {
+        mesh: { isAlive: () => true, isStuck: () => false },
+        stalled,
+      });
     forwarded.add('b', first, 0, { stream: 0, frame: 1 });
     expect([1_000, 10_000, 11_000].map(isHeldAt)).toEqual([true, true, true]);
     expect(waits).toHaveLength(1);
     waits[0](true);
     expect(isHeldAt(12_000)).toBe(false);
+    forwarded.noteRepeat(first.request, 12_000);
+    expect([13_000, 22_000].map(isHeldAt)).toEqual([true, false]);
   });
 
   test('sends a repeated request to the same pod', () => {
