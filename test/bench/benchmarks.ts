@@ -1,6 +1,7 @@
 import { relaysThere } from '../sipp/media-relay.ts';
 import { sippThere } from '../sipp/sipp.ts';
 import { canMakeWan } from '../wan/wan.ts';
+import { benchAddedDelay } from './added-delay.ts';
 import { benchCallCost } from './call-cost.ts';
 import { benchHepRatio, benchRecentRatio } from './capture-ratios.ts';
 import { benchDiskRatio } from './disk-ratio.ts';
@@ -16,6 +17,7 @@ import { benchMediaCost } from './media-cost.ts';
 import { benchMediaGaps } from './media-gaps.ts';
 import { benchMediaReturn } from './media-return.ts';
 import { benchMove } from './move-time.ts';
+import { benchOneAddress } from './one-address.ts';
 import { benchOperatorAtRest } from './operator-rest.ts';
 import { benchOverload } from './overload.ts';
 import { benchSizing } from './sizing.ts';
@@ -81,7 +83,13 @@ export const BENCHMARKS: readonly Benchmark[] = [
   { name: 'overload', isPossible: sippThere, run: async (short) => (short ? [] : benchOverload()) },
   { name: 'surge-udp', isPossible: sippThere, run: async (short) => (short ? [] : benchSurge('UDP')) },
   { name: 'surge-tcp', isPossible: sippThere, run: async (short) => (short ? [] : benchSurge('TCP')) },
-
+  {
+    name: 'one-address',
+    isPossible: sippThere,
+    run: async (short) =>
+      short ? [] : [...(await benchOneAddress('UDP')), ...(await benchOneAddress('TCP'))],
+  },
+  { name: 'delay', isPossible: sippThere, run: (short) => benchAddedDelay(short ? 30 : 300, short ? 2 : 20) },
   {
     name: 'receiver',
     isPossible: sippThere,

@@ -45,7 +45,7 @@ export class SilentCalls implements Holder {
   }
 
   async hold(count: number, perSecond: number, pod: SocketAddress): Promise<number> {
-    const uri = `sip:held@${pod.address}:${String(pod.port)}`;
+    const uri = heldUri(pod);
     const numbers = Array.from({ length: count }, () => ++this.#serial);
     const results = await paced(numbers, perSecond, (number) =>
       this.#caller.call(`held-${String(number)}`, uri),
@@ -192,4 +192,9 @@ class Line {
     }
     this.#open.get(callId)?.(response);
   }
+}
+
+/** What held calls dial. A busy pod passes no emergency call on, so they stay at the pod that is measured. */
+export function heldUri(pod: SocketAddress): string {
+  return `sip:112@${hostPort(pod)}`;
 }

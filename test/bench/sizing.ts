@@ -40,7 +40,8 @@ async function liveCalls(): Promise<Figure[]> {
 
 async function shortCalls(): Promise<Figure[]> {
   const network = await freeNetwork(FIRST_NETWORK);
-  const load = await CallLoad.start(network);
+  // A busy pod passes no emergency call on.
+  const load = await CallLoad.start(network, { dialled: '112' });
   const cluster = await startPods(network, load.callee);
   try {
     const flood = () => load.run(cluster.pods[0].place.public, FLOOD.perSecond, FLOOD.seconds);

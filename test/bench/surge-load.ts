@@ -33,6 +33,8 @@ export interface SurgeResult {
   /** Calls a second. */
   readonly offered: number;
   readonly inTime: number;
+  /** How long each answered INVITE took. */
+  readonly invitesMs: readonly number[];
   /** Of the established calls. */
   readonly failed: number;
   readonly infosMs: readonly number[];
@@ -70,15 +72,17 @@ export class SurgeLoad {
     }
   };
 
-  /** Spreads the calls over the pods, and resolves when all have ended. */
-  async offer(offered: number, pods: readonly SocketAddress[]): Promise<SurgeResult> {
+  /** Spreads the calls over the pods, or sends them directly to their callees. Resolves when all have ended. */
+  async offer(offered: number, to: readonly SocketAddress[] | 'direct'): Promise<SurgeResult> {
+    const wayOf = (kind: Kind) => (to === 'direct' ? [at(this.#network, HOSTS[kind].callee, 5060)] : to);
+    const pods = wayOf('short');
     const infos = this.#forEachInfo([
       pauseFor(INFO_EVERY_MS),
       request('INFO', TIMED),
       trying(),
       expectResponse(200, TIMED),
     ]);
-    const talking = this.#call('talk', pods, {
+    const talking = this.#call('talk', wayOf('talk'), {
       steps: callOf({}, infos),
       calls: TALKERS_PER_POD,
       rate: TALKERS_PER_POD,
@@ -91,6 +95,7 @@ export class SurgeLoad {
     return {
       offered: rate * pods.length,
       inTime: short.responsesMs.filter((ms) => ms <= IN_TIME_MS).length / this.#seconds,
+      invitesMs: short.responsesMs,
       failed: TALKERS_PER_POD * pods.length - talks.successful,
       infosMs: talks.responsesMs,
     };

@@ -6,6 +6,7 @@ import { Talk, type TalkCall } from '../../workbench/phones/talk.ts';
 import { TalkLedger } from '../../workbench/phones/talk-ledger.ts';
 import type { Holder, HolderReport } from './holders.ts';
 import { paced } from './paced.ts';
+import { heldUri } from './silent-calls.ts';
 
 const LAST_ANSWERS_MS = 5000;
 
@@ -30,7 +31,7 @@ export class TalkingCalls implements Holder {
     const outcomes = await paced(
       numbers,
       perSecond,
-      (number) => this.#callers.place(pod, `held-${String(number)}`).established,
+      (number) => this.#callers.place(pod, `held-${String(number)}`, { uri: heldUri(pod) }).established,
     );
     return outcomes.filter((status) => status === 200).length;
   }
