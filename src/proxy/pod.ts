@@ -134,6 +134,7 @@ async function start(pod: Pod): Promise<void> {
   await pod.wire.start(pod.dispatcher.receive);
   pod.addresses.announce();
   pod.timers.start();
+  pod.sharing.start();
   pod.relays.start(pod.config.targets);
   pod.targets.start(pod.config);
   pod.targetRegistrations.start();

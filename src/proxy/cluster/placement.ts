@@ -1,5 +1,5 @@
 // Decides which pod and shard take a new call. A call stays at the pod that receives it, unless that pod has no shard
-// of the call's group, is being drained, or has only shards of another site.
+// of the call's group, is being drained, or has only shards of another site. `CallSharing` passes on some of the calls that would stay.
 
 import { shardHash } from '../../dialog/addresses/token.ts';
 import type { Owner } from '../../mesh/protocol/index.ts';
@@ -148,6 +148,22 @@ export class NewCallPlacement {
   /** Whether callers that probe this pod should use another one. */
   turnsAway(): boolean {
     return this.#refusesAll() || (this.isPastGrace() && this.#mesh.alivePods().length > 0);
+  }
+
+  /** Whether busy pods may pass new calls on to this one. */
+  get takesCallsOfOthers(): boolean {
+    return this.isStaying && !this.#refusesAll();
+  }
+
+  /** The groups in which this pod has shards. */
+  ownGroups(): Set<string> {
+    return new Set(this.#mesh.takenOverShards().map((shard) => this.#shards.groupOf(shard)));
+  }
+
+  /** The other pods of this site that can take a call of this group, in a shard that is at home here. */
+  peersIn(group: string): string[] {
+    const near = this.#othersWith(group).filter((owner) => this.#siteReach.rankOf(owner) === 0);
+    return [...new Set(near.map(({ pod }) => pod))];
   }
 
   #refusesAll(): boolean {

@@ -426,6 +426,12 @@ export const PROBLEM_KINDS = {
     cost: 'For bans.duration, only accounts that have logged in from this address before can log in from there.',
     action: 'Block the address in your firewall, or correct the passwords of the devices behind it.',
   },
+  CallsPassedOn: {
+    severity: 'warning',
+    effects: { warning: NO_HARM },
+    cost: 'These calls take a further hop. They are refused only when the pod has no time even for that.',
+    action: 'Nothing needs doing. For more capacity, let the callers use the addresses of all pods.',
+  },
   OutputFailing: {
     severity: 'warning',
     effects: { critical: LOSES_CDRS, warning: NO_HARM },

@@ -23,6 +23,8 @@ export const COSTS = { read: 0.2, locate: 0.1, request: 0.5, response: 0.6, send
 export class EventLoop {
   /** CPU time of a SIP message; 0 for a process that has all the time it needs. */
   messageMs = 0;
+  /** Other work fills the time between its tasks, so the process never waits for input. */
+  isBusy = false;
   /** A SIP socket drops datagrams beyond this number. */
   capacity = Infinity;
   /** Is called once after the next SIP message has been handled, before anything is sent for it. */
@@ -153,7 +155,7 @@ export class EventLoop {
   }
 
   #enter(state: 'running' | 'waiting'): void {
-    if (this.#state === 'idle') this.#idleMs += this.#network.nowMs - this.#idleSinceMs;
+    if (this.#state === 'idle' && !this.isBusy) this.#idleMs += this.#network.nowMs - this.#idleSinceMs;
     this.#state = state;
   }
 

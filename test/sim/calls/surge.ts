@@ -1,5 +1,5 @@
 import { streamOf } from '../random.ts';
-import { CallWorld } from './call-world.ts';
+import { CallWorld, type Layout } from './call-world.ts';
 import type { CallEnds } from './endpoints/people.ts';
 import { PLAIN_HABITS } from './endpoints/phone-dialog.ts';
 import { pick } from './endpoints/pick.ts';
@@ -22,17 +22,20 @@ export interface SurgeStep {
 export class Surge {
   readonly run: CallWorld;
   readonly talkers: CallEnds[] = [];
+  /** What each further caller dials. */
+  number: string | undefined;
   readonly #random: () => number;
 
-  constructor(seed: number, transport: 'UDP' | 'TCP') {
+  constructor(seed: number, transport: 'UDP' | 'TCP', changes = {}, layout: Layout = {}) {
     const settings = {
       bans: { requestsPerSecond: NO_LIMIT },
       limits: { callsPerSource: NO_LIMIT, callsPerSecondPerSource: NO_LIMIT },
       routes: [{ from: 'public', to: 'pbx', via: 'trunk' }],
       targets: [{ name: 'pbx', addresses: [`${PBX};transport=${transport.toLowerCase()}`] }],
+      ...changes,
     };
     const habits = { ...PLAIN_HABITS, usesTcp: transport === 'TCP' };
-    this.run = new CallWorld(seed, 3, settings, { habits, transports: ['UDP', 'TCP'] });
+    this.run = new CallWorld(seed, 3, settings, { habits, transports: ['UDP', 'TCP'], ...layout });
     this.#random = streamOf(seed, 'surge');
   }
 
@@ -62,7 +65,7 @@ export class Surge {
 
   #call(pod: string, step: SurgeStep): void {
     const { network } = this.run.world;
-    const call = this.run.call(pod, { provisional: [] });
+    const call = this.run.call(pod, { number: this.number, provisional: [] });
     const hangUp = (tries: number): void => {
       if (call.caller) call.caller.hangUp();
       else if (tries > 0) network.after(IN_TIME_MS, () => hangUp(tries - 1));

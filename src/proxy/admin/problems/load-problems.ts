@@ -7,3 +7,10 @@ export function loadProblems(pod: string, refused: number): Finding[] {
   const what = `${subject} has had too little CPU time within the last minute; new requests that it has refused: ${refused}`;
   return refused === 0 ? [] : [{ kind: 'Overloaded', subject, what }];
 }
+
+/** The note of a pod that has lately `passed` new calls on to others. */
+export function sharingNotes(pod: string, passed: number): Finding[] {
+  const subject = podNameOf(pod);
+  const what = `${subject} has been busy within the last minute; new calls that it has passed on to other pods: ${passed}`;
+  return passed === 0 ? [] : [{ kind: 'CallsPassedOn', subject, what, isNote: true }];
+}

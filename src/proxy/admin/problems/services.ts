@@ -19,7 +19,7 @@ import { Absences } from './absences.ts';
 import { clusterProblems } from './cluster-problems.ts';
 import { contactProblems } from './contact-problems.ts';
 import { FileProblems } from './file-problems.ts';
-import { loadProblems } from './load-problems.ts';
+import { loadProblems, sharingNotes } from './load-problems.ts';
 import { loginProblems } from './login-problems.ts';
 import { meshProblems } from './mesh-problems.ts';
 import { nameProblems } from './name-problems.ts';
@@ -79,6 +79,7 @@ export function buildProblems(
     () => accountProblems(accountFiles),
     () => tableProblems(numbers.tables.statuses),
     () => loadProblems(given.config.pod, given.overloadRefusals.recent),
+    () => sharingNotes(given.config.pod, given.sharing.recent),
     () => loginProblems(given),
     () => deckProblems(numbers.tables, runtime.wallMs()),
     () => pathProblems(given),

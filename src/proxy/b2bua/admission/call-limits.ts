@@ -50,16 +50,33 @@ export class CallLimits {
   enter(method: string, flow: Flow, demand: Demand): (() => void) | LimitReason {
     if (!this.accountHasRoom(method, flow, demand)) return 'account_call_limit';
     const nowMs = this.#parts.monotonicMs();
-    const meters = [...this.#ofSource(flow, nowMs), ...(LIMITED.has(method) ? demand.meters : [])];
-    const full = meters.find((meter) => !this.#hasRoom(meter, method, nowMs, demand));
+    const meters = this.#metersOf(method, flow, demand, nowMs);
+    const full = meters.find((meter) => !this.#hasRoom(meter, method, nowMs, { demand, flow }));
     if (full) return full.reason;
     for (const meter of meters) {
       meter.enter(nowMs);
       this.#parts.sharedRates.note(meter);
     }
+    const isForwarded = flow.via !== undefined && method === 'INVITE' && !this.#parts.sources.isNamed(flow);
+    if (isForwarded) this.#parts.limitedCalls.countForwarded(flow.address, 1);
     return () => {
       for (const meter of meters) meter.leave();
+      if (isForwarded) this.#parts.limitedCalls.countForwarded(flow.address, -1);
     };
+  }
+
+  /** Whether the limits of its source and its route have room for a call at this pod. */
+  hasRoom(flow: Flow, demand: Demand): boolean {
+    const nowMs = this.#parts.monotonicMs();
+    return this.#metersOf('INVITE', flow, demand, nowMs).every((meter) =>
+      this.#hasRoom(meter, 'INVITE', nowMs, { demand, flow }),
+    );
+  }
+
+  /** Counts a call that goes to another pod towards the rates of this one, so that passing it on does not raise them. */
+  passOn(flow: Flow, demand: Demand): void {
+    const nowMs = this.#parts.monotonicMs();
+    for (const meter of this.#metersOf('INVITE', flow, demand, nowMs)) meter.spendOwn(nowMs);
   }
 
   /**
@@ -109,11 +126,19 @@ export class CallLimits {
     return this.#parts.limitedCalls.countOf(key) - Number(demand?.freed?.includes(key) === true);
   }
 
-  /** Whether a meter has room for a request. For routes and targets, the calls on all pods count. */
-  #hasRoom(meter: CallMeter, method: string, nowMs: number, demand?: Demand): boolean {
+  /**
+   * Whether a meter has room for a request. For routes and targets, the calls on all pods count. For a source, so do the calls that pods
+   * have forwarded.
+   */
+  #hasRoom(meter: CallMeter, method: string, nowMs: number, of?: { demand: Demand; flow: Flow }): boolean {
     if (!LASTING.has(method)) return meter.hasRoom(nowMs, 0);
-    const calls = meter.key === undefined ? undefined : this.#countOf(meter.key, demand);
-    return meter.hasRoom(nowMs, calls);
+    if (meter.key !== undefined) return meter.hasRoom(nowMs, this.#countOf(meter.key, of?.demand));
+    const elsewhere = of && method === 'INVITE' ? this.#parts.limitedCalls.forwardedOf(of.flow.address) : 0;
+    return meter.hasRoom(nowMs, meter.calls + elsewhere);
+  }
+
+  #metersOf(method: string, flow: Flow, demand: Demand, nowMs: number): CallMeter[] {
+    return [...this.#ofSource(flow, nowMs), ...(LIMITED.has(method) ? demand.meters : [])];
   }
 
   /** The meter of a request's source address, or no meter for a source that the config names, which has no limit. */

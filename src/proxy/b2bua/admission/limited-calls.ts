@@ -1,3 +1,5 @@
+import { subscriberOf } from '../../../common/ip-address.ts';
+import { sumOf } from '../../../common/sum.ts';
 import type { Leg, DialogRecord } from '../../../dialog/record/record.ts';
 import { RepeatedTask } from '../../../runtime/repeated-task.ts';
 import type { ProxyConfig } from '../../../schema/config/proxy-config.ts';
@@ -11,6 +13,8 @@ import { routeKey } from '../../routing/routes/route-key.ts';
 
 /** Delay before a pod sends changed counts to the others, in ms. */
 const ANNOUNCE_MS = 100;
+/** The forwarded calls of a source are announced from this part of its limit on. Otherwise each phone would take a line. */
+const NOTABLE_SHARE = 0.01;
 
 export interface LimitedCallsParts extends AnnouncementParts {
   readonly accounts: Accounts;
@@ -19,13 +23,18 @@ export interface LimitedCallsParts extends AnnouncementParts {
   readonly siteReach: SiteReach;
 }
 
-/** The calls of routes, targets and accounts with `maxCalls`, on all pods near this one. Each pod sends the others its own counts. */
+/**
+ * The calls of routes, targets and accounts with `maxCalls`, and the forwarded calls of sources with a limit, on all pods near this one.
+ * Each pod sends the others its own counts.
+ */
 export class LimitedCalls {
   readonly #parts: LimitedCallsParts;
   readonly #announcements: RepeatedTask;
   readonly #others: AnnouncedValue<'limitedCalls', ReadonlyMap<string, number>>;
   /** The accounts that have had calls here since the last round, by their keys. Their tables may give them a limit at any time. */
   readonly #accounts = new Map<string, Pick<Leg, 'listener' | 'login'>>();
+  /** The calls that other pods have forwarded to this one, by the keys of their sources. */
+  readonly #forwarded = new Map<string, number>();
   #limited: readonly string[] = [];
 
   constructor(parts: LimitedCallsParts) {
@@ -69,9 +78,29 @@ export class LimitedCalls {
 
   /** The calls of a route, target or account on all live pods near this one. Those of a dead pod count at their next owners. */
   countOf(key: string): number {
-    let count = this.#parts.calls.countOf(key);
-    for (const counts of this.#others.all()) count += counts.get(key) ?? 0;
-    return count;
+    return this.#parts.calls.countOf(key) + this.#elsewhere(key);
+  }
+
+  /** The calls of a source that were forwarded to the other pods. */
+  forwardedOf(address: string): number {
+    return this.#elsewhere(sourceKey(address));
+  }
+
+  /** A call that another pod has forwarded from this source has begun or ended. */
+  countForwarded(address: string, change: 1 | -1): void {
+    const key = sourceKey(address);
+    const calls = (this.#forwarded.get(key) ?? 0) + change;
+    if (calls > 0) this.#forwarded.set(key, calls);
+    else this.#forwarded.delete(key);
+    if (this.#isNotable(calls + 1)) this.#announcements.wake();
+  }
+
+  #isNotable(calls: number): boolean {
+    return calls >= NOTABLE_SHARE * this.#parts.live.current.limits.callsPerSource;
+  }
+
+  #elsewhere(key: string): number {
+    return sumOf(this.#others.all(), (counts) => counts.get(key) ?? 0);
   }
 
   /** Sends the counts if they have changed. Returns whether there are calls to count. */
@@ -87,6 +116,12 @@ export class LimitedCalls {
       if (table.countOf(key) === 0) this.#accounts.delete(key);
       else if (accounts.of(sender)?.maxCalls !== undefined) keys.push(key);
     }
-    return { kind: 'limitedCalls', counts: keys.map((key) => ({ key, calls: table.countOf(key) })) };
+    const counts = keys.map((key) => ({ key, calls: table.countOf(key) }));
+    for (const [key, calls] of this.#forwarded) if (this.#isNotable(calls)) counts.push({ key, calls });
+    return { kind: 'limitedCalls', counts };
   }
+}
+
+function sourceKey(address: string): string {
+  return `source ${subscriberOf(address)}`;
 }

@@ -1,6 +1,7 @@
 import type { Core } from '../../calls/core.ts';
 import { CallLimits } from './call-limits.ts';
 import { CallRoom } from './call-room.ts';
+import { CallSharing } from './call-sharing.ts';
 import { CallSources } from './call-sources.ts';
 import { FloodGuard } from './flood-guard.ts';
 import { LimitedCalls } from './limited-calls.ts';
@@ -16,6 +17,7 @@ export interface AdmissionServices {
   readonly limitedCalls: LimitedCalls;
   readonly overloadRefusals: OverloadRefusals;
   readonly room: CallRoom;
+  readonly sharing: CallSharing;
   readonly sources: CallSources;
   readonly subscriptionLimits: CallLimits;
   readonly transactionLimits: TransactionLimits;
@@ -28,15 +30,17 @@ export function buildAdmission(given: Core): AdmissionServices {
   const parts = {
     ...given,
     limitedCalls: new LimitedCalls(given),
+    overloadRefusals: new OverloadRefusals(given.limitReports, given.monotonicMs),
+    room: new CallRoom(config, calls, memory),
     sharedRates: new SharedRates(given),
     sources,
   };
+  const callLimits = new CallLimits(parts);
   return {
     ...parts,
-    callLimits: new CallLimits(parts),
+    callLimits,
     floodGuard: new FloodGuard(given, sources),
-    overloadRefusals: new OverloadRefusals(given.limitReports, given.monotonicMs),
-    room: new CallRoom(config, calls, memory),
+    sharing: new CallSharing({ ...parts, callLimits }),
     subscriptionLimits: new CallLimits(parts),
     transactionLimits: new TransactionLimits(config, transactions, memory),
     trustBoundary: new TrustBoundary(live),

@@ -16,6 +16,7 @@ import type { StalledPods } from '../../cluster/stalled-pods.ts';
 import type { SiteReach } from '../../cluster/reach/site-reach.ts';
 import { encodeBinding } from '../../routing/location/binding.ts';
 import type { Phones } from '../../routing/location/phones.ts';
+import type { CallSharing } from '../admission/call-sharing.ts';
 import type { RequestMarks } from '../requests/request-marks.ts';
 import { beginsCall, type Responder } from '../requests/responder.ts';
 import type { Flow } from '../../transport/flow.ts';
@@ -49,6 +50,7 @@ export interface ForwarderParts {
   readonly siteReach: SiteReach;
   readonly remote: RemoteTransactions;
   readonly responder: Responder;
+  readonly sharing: CallSharing;
   readonly stalled: StalledPods;
   readonly wire: Wire;
 }
@@ -80,6 +82,7 @@ export class Forwarder {
     const at = { stream: mesh.streamTo(pod), frame: mesh.framesTo(pod) + 1 };
     if (!this.#send(pod, request, message)) return false;
     this.#runtime.metrics.forwardedMessages.inc();
+    if (to.passedOn) this.#parts.sharing.count(flow, to.passedOn);
     if (message.isResumed === true) claims.passOn(serverKey(request) ?? '', pod);
     else this.#boots.set(request, mesh.bootOf(pod));
     // If the owner dies, only the pod that the request reached first handles it again.

@@ -3,6 +3,7 @@
 
 import { type SipMessage, cancelKey, serverKey } from '../../../sip/index.ts';
 import type { CallRoom } from '../admission/call-room.ts';
+import type { CallSharing } from '../admission/call-sharing.ts';
 import type { Permitted } from '../admission/permits.ts';
 import type { Runtime } from '../../base/runtime.ts';
 import type { Call } from '../../calls/call.ts';
@@ -41,6 +42,7 @@ export interface PodLocatorParts {
   readonly ringing: RingingCopies;
   readonly room: CallRoom;
   readonly shards: ShardTable;
+  readonly sharing: CallSharing;
   readonly stalled: StalledPods;
 }
 
@@ -208,13 +210,26 @@ export class PodLocator {
   /** The request begins a call, on the pod that placement chooses. */
   newCall(request: SipMessage, flow: Flow, addressee: Permitted): RequestLocation {
     const placement = this.#place(request, flow, addressee);
-    if (placement.kind === 'here' || placement.kind === 'nowhere') return this.newCallHere(flow, addressee);
+    if (placement.kind === 'here' || placement.kind === 'nowhere')
+      return this.#unlessPassedOn(this.newCallHere(flow, addressee), request, flow);
     const { shard } = placement;
     const otherwise: RequestLocation = this.hasWaited(request)
       ? this.newCallHere(flow, addressee)
       : { kind: 'hold', shard };
     if (placement.kind === 'later' || !this.#mayForward(request, flow)) return otherwise;
     return { kind: 'pod', pod: placement.pod, call: undefined, otherwise };
+  }
+
+  /** A busy pod may pass on a call that it could take, unless any pod has had the INVITE before. */
+  #unlessPassedOn(here: RequestLocation, request: SipMessage, flow: Flow): RequestLocation {
+    if (here.kind !== 'newCall' || here.addressee.kind !== 'route' || request.method !== 'INVITE')
+      return here;
+    const { forwarded, marks, sharing } = this.#parts;
+    const pod =
+      flow.via === undefined ? sharing.podFor(request.callId, flow, here.addressee.route) : undefined;
+    if (pod === undefined || forwarded.hasReturned(request) || marks.isResumed(request)) return here;
+    if (this.#podThatHad(request) !== undefined) return here;
+    return { kind: 'pod', pod, call: undefined, otherwise: here, passedOn: here.addressee.route };
   }
 
   /** Chooses the pod for a new call. A pod that does not reach what the call needs gives it to a pod that does. */

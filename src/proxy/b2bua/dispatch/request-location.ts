@@ -1,6 +1,7 @@
 import type { SipMessage } from '../../../sip/index.ts';
 import type { RefusalRule } from '../../base/refusal-rules.ts';
 import type { Call } from '../../calls/call.ts';
+import type { Route } from '../../routing/routes/routes.ts';
 import type { Binding } from '../../routing/location/binding.ts';
 import type { NewRequest } from '../requests/new-requests.ts';
 import { RETRY_AFTER, type Answer } from '../requests/responder.ts';
@@ -46,6 +47,8 @@ export type RequestLocation =
       otherwise: RequestLocation;
       /** The binding of the registered phone that the request is for. */
       binding?: Binding | undefined;
+      /** The route of a new call that this pod passes on because it is busy. */
+      passedOn?: Route;
     }
   | Hold
   | NewRequest

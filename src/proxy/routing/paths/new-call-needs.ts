@@ -12,7 +12,7 @@ export interface NewCallNeedsParts {
   readonly relays: MediaRelays;
 }
 
-/** Says which pods reach what a new call needs, if this pod does not. */
+/** Says which pods reach what a new call needs. */
 export class NewCallNeeds {
   readonly #parts: NewCallNeedsParts;
 
@@ -39,6 +39,14 @@ export class NewCallNeeds {
     const reachesSender = (pod: string): boolean =>
       senders.length === 0 || senders.some(({ key }) => reach.entryOf(pod, key)?.state === 'reached');
     return able.filter((pod) => this.#doesBetter(pod, servers) && reachesSender(pod));
+  }
+
+  /** Whether another pod reaches all that a new call needs, and its caller, as far as is known. */
+  areMetAt(pod: string, route: Route, from: Flow): boolean {
+    const { reach } = this.#parts;
+    const senders = reach.rowsAt(from.address).map(({ key }) => key);
+    const needs = [...this.#essentialsOf(route), reach.keysOfTarget(route.target), senders];
+    return !needs.some((keys) => reach.missesAll(pod, keys));
   }
 
   /**

@@ -42,6 +42,11 @@ export class CallMeter {
     return this.#maxCalls < Infinity || this.#rate !== undefined || this.hasClusterRate;
   }
 
+  /** The calls that have entered and not left. */
+  get calls(): number {
+    return this.#calls;
+  }
+
   /** Whether the other pods have to learn of each call. */
   get hasClusterRate(): boolean {
     return this.#clusterRate !== undefined;
@@ -74,8 +79,13 @@ export class CallMeter {
 
   /** Counts a request towards the rate only. */
   spend(nowMs: number): void {
-    this.#rate?.take(nowMs);
+    this.spendOwn(nowMs);
     this.#clusterRate?.take(nowMs);
+  }
+
+  /** Counts a request towards the rate of this pod, but not towards that of the cluster. */
+  spendOwn(nowMs: number): void {
+    this.#rate?.take(nowMs);
   }
 
   /**

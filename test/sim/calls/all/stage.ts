@@ -29,6 +29,7 @@ const RANKED_TABLE = {
   targets: [{ name: 'cheap' }, { name: 'pbx' }],
   find: () => ({ ...TABLE.find(), target: 'cheap', further: [TABLE.find()] }),
 };
+const BUSY_PODS = ['A', 'D'];
 const BERLIN = { country: 'DE', areaCode: '30' };
 
 function siteServiceOf(pod: string, listener: string): string {
@@ -169,6 +170,7 @@ export class Stage {
   #equip(pod: string): void {
     const { traits } = this.scenario;
     if (this.#withoutTable.has(pod)) this.run.proxy(pod).tables.missing = [{ source: 'numbers.csv' }];
+    this.run.proxy(pod).loop.isBusy = traits.has('busy') && BUSY_PODS.includes(pod);
     if (traits.has('receiver')) this.receiver.serve(this.run.proxy(pod));
     if (traits.has('aftermath')) this.memory.watch(pod, this.run.proxy(pod));
     if (traits.has('callFile'))

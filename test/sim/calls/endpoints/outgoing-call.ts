@@ -11,6 +11,8 @@ export interface CallerPlan {
   call: string;
   /** That of the Request-URI. */
   readonly domain?: string;
+  /** What is dialled; by default the name of the call. */
+  readonly number?: string;
   /** Where the INVITE is sent. */
   to: string;
   fields?: readonly Field[];
@@ -96,7 +98,7 @@ export class OutgoingCall {
   }
 
   get #uri(): string {
-    return `sip:${this.#plan.call}@${this.#plan.domain ?? 'callee.test'}`;
+    return `sip:${this.#plan.number ?? this.#plan.call}@${this.#plan.domain ?? 'callee.test'}`;
   }
 
   #prack(response: SipText): void {
