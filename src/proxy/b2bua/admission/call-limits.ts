@@ -58,11 +58,7 @@ export class CallLimits {
       this.#parts.sharedRates.note(meter);
     }
     const isForwarded = flow.via !== undefined && method === 'INVITE' && !this.#parts.sources.isNamed(flow);
-    if (isForwarded) this.#parts.limitedCalls.countForwarded(flow.address, 1);
-    return () => {
-      for (const meter of meters) meter.leave();
-      if (isForwarded) this.#parts.limitedCalls.countForwarded(flow.address, -1);
-    };
+    return leaving(meters, isForwarded ? this.#parts.limitedCalls.countForwarded(flow.address) : undefined);
   }
 
   /** Whether the limits of its source and its route have room for a call at this pod. */
@@ -150,6 +146,14 @@ export class CallLimits {
     meter.adjust(limit, nowMs);
     return [meter];
   }
+}
+
+/** The function that ends the counts of a request. It lives as long as the call, so it must not keep the request's flow. */
+function leaving(meters: readonly CallMeter[], also: (() => void) | undefined): () => void {
+  return () => {
+    for (const meter of meters) meter.leave();
+    also?.();
+  };
 }
 
 /** Of the meters of a route, those of its target that count such a request. */

@@ -86,9 +86,14 @@ export class LimitedCalls {
     return this.#elsewhere(sourceKey(address));
   }
 
-  /** A call that another pod has forwarded from this source has begun or ended. */
-  countForwarded(address: string, change: 1 | -1): void {
+  /** Counts a call that another pod has forwarded from this source. Returns the function that ends its count. */
+  countForwarded(address: string): () => void {
     const key = sourceKey(address);
+    this.#changeForwarded(key, 1);
+    return this.#changeForwarded.bind(this, key, -1);
+  }
+
+  #changeForwarded(key: string, change: 1 | -1): void {
     const calls = (this.#forwarded.get(key) ?? 0) + change;
     if (calls > 0) this.#forwarded.set(key, calls);
     else this.#forwarded.delete(key);
