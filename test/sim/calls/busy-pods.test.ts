@@ -85,6 +85,17 @@ describe('no call is passed on', () => {
     expect(passedBy(surge)).toEqual([0, 0, 0]);
   }, 120_000);
 
+  test('if it has waited through a stall', async () => {
+    const surge = await started();
+    await surge.offer(TOO_MANY, 4, ['A']);
+    surge.run.proxy('A').loop.stop(1_500);
+    const passed = passedBy(surge);
+    await surge.offer(5, 1.4, ['A']);
+    await surge.run.run(600);
+    expect(passed[0]).toBeGreaterThan(0);
+    expect(passedBy(surge)).toEqual(passed);
+  }, 120_000);
+
   test('if it is an emergency call', async () => {
     const surge = await started();
     surge.number = '112';

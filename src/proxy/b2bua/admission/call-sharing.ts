@@ -35,6 +35,11 @@ const AT_REST = -0.25;
 const ROOM_SHARE = 0.9;
 /** An overloaded pod has idle moments between its refusals, but none as long as this, in ms. */
 const LULL_MS = 5_000;
+/**
+ * After a longer stall than this, a pod starts from rest, in ms. It does not know which pods still run, and another pod may have answered
+ * the INVITEs that have waited. That pod remembers them only for a few seconds, so they must not wait again.
+ */
+const STALL_MS = 1_000;
 const LOTS = 1_000;
 
 export interface CallSharingParts {
@@ -69,6 +74,7 @@ export class CallSharing {
   start(): void {
     this.#measure();
     new RepeatedTask(this.#parts.runtime.wheel, LOOK_MS, () => {
+      if (this.#hasStalled()) this.#shares.clear();
       this.#adjust(this.#measure());
       return true;
     }).wake();
@@ -77,7 +83,7 @@ export class CallSharing {
   /** The pod to pass a new call on to; undefined if the call stays. An emergency call stays, and so does one that exceeds a limit here. */
   podFor(callId: string, flow: Flow, route: Route): string | undefined {
     const share = this.#shares.get(route.group) ?? 0;
-    if (share <= 0) return undefined;
+    if (share <= 0 || this.#hasStalled()) return undefined;
     const { callLimits, newCallNeeds, placement, serviceStates } = this.#parts;
     const lot = (fnv1a(callId) % LOTS) / LOTS / share;
     if (lot >= 1 || route.isEmergency || !callLimits.hasRoom(flow, route)) return undefined;
@@ -92,6 +98,10 @@ export class CallSharing {
     this.#parts.callLimits.passOn(flow, route);
     this.#passed.add();
     this.#parts.runtime.metrics.callsPassedOn.inc();
+  }
+
+  #hasStalled(): boolean {
+    return this.#parts.runtime.loop.nowMs() - this.#last.atMs > LOOK_MS + STALL_MS;
   }
 
   /** The spare time since the last measurement. A pod that has refused requests had none, although it may have waited between bursts. */
