@@ -140,6 +140,8 @@ export class Call implements MediaCall {
   takenFrom: Pick<DialogRecord, 'epoch' | 'version'> | undefined;
   /** The requests that await the response of a server which may be replaced. Written by `InDialogExchange`. */
   waitingRequests: Set<WaitingRequest> | undefined;
+  /** The unanswered requests of the endpoints that this pod has passed on, except INVITE and BYE. Written by `InDialogExchange`. */
+  passing: Set<SipMessage> | undefined;
   /** Called when the call leaves the table of this pod. */
   left: (() => void) | undefined;
   /** The transactions of requests within the call. Written by `Transactions`. */

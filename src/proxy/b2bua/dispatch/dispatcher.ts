@@ -20,6 +20,7 @@ import type { DialogRecord } from '../../../dialog/record/record.ts';
 import type { FrameRange } from '../../../mesh/protocol/index.ts';
 import type { SipMessage } from '../../../sip/index.ts';
 import { reportFailure, type Runtime } from '../../base/runtime.ts';
+import type { Call } from '../../calls/call.ts';
 import type { MeshView } from '../../cluster/mesh-view.ts';
 import { PHONE_WAIT_MS, type FlowProbes } from '../../routing/location/flow-probes.ts';
 import type { NewRequest, NewRequests } from '../requests/new-requests.ts';
@@ -40,7 +41,7 @@ import type { Dispatch, Intake } from './intake.ts';
 import { unknownDialog, type RequestLocator } from './locate-request.ts';
 import type { LocationNotes } from './location-notes.ts';
 import type { MisroutedResponses } from './misrouted-responses.ts';
-import { canGoElsewhere } from './pending-request.ts';
+import { canGoElsewhere, POD_WAIT_MS, senderOf } from './pending-request.ts';
 import type { Reception } from './reception.ts';
 import type { RequestLimits } from './request-limits.ts';
 import {
@@ -243,9 +244,20 @@ export class Dispatcher {
     // A request behind a waiting outbox first queues up among the responses of its call. Its order is checked in that
     // turn.
     if (location.kind === 'call' && location.call.outbox.isWaiting) return false;
+    if (location.kind === 'pod' && this.#isEarlierOpen(location.call, request)) return true;
     const { forwarder, mesh } = this.#parts;
     const pod = location.kind === 'pod' ? location.pod : mesh.pod;
     return this.#queues.hasEarlier(request) || forwarder.hasEarlierElsewhere(request, pod);
+  }
+
+  /**
+   * Whether this pod has lost a call while it was passing on an earlier request of the sender. If the receiver rejects its CSeq, that
+   * request goes to the new owner, too. A BYE does not wait, since it makes the earlier request needless.
+   */
+  #isEarlierOpen(call: Call | undefined, request: SipMessage): boolean {
+    if (!call?.passing || request.method === 'BYE') return false;
+    if (this.#parts.held.waitedMs(request, this.#runtime.monotonicMs()) >= POD_WAIT_MS) return false;
+    return [...call.passing].some((each) => senderOf(each) === senderOf(request) && each.cseq < request.cseq);
   }
 
   #act(location: RequestLocation, request: SipMessage, flow: Flow): void {

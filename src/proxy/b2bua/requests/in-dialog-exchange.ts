@@ -176,6 +176,7 @@ export class InDialogExchange implements WaitingRequest {
     entersDialog(this.#parts.writer, call, from, request);
     hop.credentials = this.#logIn.credentials;
     if (request.method === 'BYE') closer.noteBye(call, from, server, marks.noteBye(server.request));
+    else if (request.method !== 'INVITE') (call.passing ??= new Set()).add(server.request);
     if (needsSubstitute(this.#start))
       writer.edit(call, (record) => {
         notePassed(record, from, server.request);
@@ -324,7 +325,7 @@ export class InDialogExchange implements WaitingRequest {
       this.#parts.legService.answers.takeRepeat(call, from, server, response)
     )
       return;
-    if (response.status >= 200) call.waitingRequests?.delete(this);
+    if (response.status >= 200) this.#stopWaiting();
     if (this.#mend(response)) return;
     const step = this.#logIn.next(response, sent);
     if (step !== 'relay') this.#answerChallenge(step);
@@ -515,10 +516,16 @@ export class InDialogExchange implements WaitingRequest {
     const { changed } = this.#parts.writer.edit(call, (record) =>
       applyNoResponse(record, from, server.request),
     );
-    call.waitingRequests?.delete(this);
+    this.#stopWaiting();
     this.#parts.media.refused(call, server.request);
     if (changed) this.#parts.writer.save(call);
     this.#forgetPassed();
+  }
+
+  #stopWaiting(): void {
+    const { call, server } = this.#start;
+    call.waitingRequests?.delete(this);
+    if (call.passing?.delete(server.request) && call.passing.size === 0) call.passing = undefined;
   }
 
   #forgetPassed(): void {
