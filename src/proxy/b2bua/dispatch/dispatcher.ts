@@ -299,7 +299,7 @@ export class Dispatcher {
     const { via } = flow;
     transactions.receiveAgain(server, request, flow);
     if (via !== undefined && (via !== server.flow.via || server.tx.state === 'accepted'))
-      forwarder.confirm(via, request);
+      forwarder.confirm(via, request, server);
   }
 
   /**

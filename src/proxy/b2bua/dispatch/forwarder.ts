@@ -19,6 +19,7 @@ import type { Phones } from '../../routing/location/phones.ts';
 import type { CallSharing } from '../admission/call-sharing.ts';
 import type { RequestMarks } from '../requests/request-marks.ts';
 import { beginsCall, type Responder } from '../requests/responder.ts';
+import type { ServerEntry } from '../../transactions/handles.ts';
 import type { Flow } from '../../transport/flow.ts';
 import type { Wire } from '../../transport/wire.ts';
 import { ForwardedTwice } from './forwarded-twice.ts';
@@ -71,7 +72,7 @@ export class Forwarder {
 
   /** Forwards a request to a pod. Returns false if the pod cannot be reached now. */
   forward(to: RequestLocation & { kind: 'pod' }, { request, flow }: PendingRequest): boolean {
-    const { addresses, claims, forwarded, mesh, remote } = this.#parts;
+    const { addresses, claims, forwarded, mesh } = this.#parts;
     const { pod } = to;
     if (forwarded.size > 0) forwarded.noteRepeat(request, this.#runtime.monotonicMs());
     if (mesh.isStuck(pod) && mesh.isStuckTowards(pod)) return false;
@@ -87,7 +88,7 @@ export class Forwarder {
     else this.#boots.set(request, mesh.bootOf(pod));
     // If the owner dies, only the pod that the request reached first handles it again.
     if (flow.via === undefined) forwarded.add(pod, { request, flow }, this.#runtime.monotonicMs(), at);
-    else if (beginsCall(request)) remote.add(serverKey(request) ?? '', pod);
+    else if (beginsCall(request)) claims.noteForwarded(serverKey(request) ?? '', pod);
     else this.#forwardedTwice.add(request, pod);
     return true;
   }
@@ -133,8 +134,12 @@ export class Forwarder {
     );
   }
 
-  /** Tells the pod that has forwarded a request that it is taken care of. */
-  confirm(pod: string, request: SipMessage): void {
+  /**
+   * Tells the pod that has forwarded a request that its transaction is here. An INVITE that has failed is also remembered, since that
+   * pod's further copies may outlast the transaction.
+   */
+  confirm(pod: string, request: SipMessage, { key, tx }: ServerEntry): void {
+    if (beginsCall(request) && tx.state === 'confirmed') this.#parts.claims.reserve(key);
     this.#parts.messenger.send(pod, { kind: 'copied', key: clientKey(request) ?? '' });
   }
 

@@ -239,6 +239,12 @@ export class RequestClaims {
     if (remote.podOf(key) === mesh.pod) remote.add(key, pod);
   }
 
+  /** Notes that the copies of an INVITE go to `pod`. A reservation here stays, so that the claim of that pod fails. */
+  noteForwarded(key: string, pod: string): void {
+    const { mesh, remote } = this.#parts;
+    if (remote.podOf(key) !== mesh.pod) remote.add(key, pod);
+  }
+
   /** Whether the callee has sent its final response to an INVITE, which another pod may have passed on. */
   isFinishing(key: string): boolean {
     return this.#finishing.has(key);
