@@ -312,9 +312,11 @@ test('a trigger that fails with the SQLSTATE of an outage holds up only its own 
   expect(readFileSync(fleet.pod(0).files.log, 'utf8')).not.toContain('CDR_DROPPED');
 });
 
-async function whyRefused({ files }): Promise<string> {
+/** The rules by which any pod has refused calls. A busy pod passes calls on, so the pod that was called need not be among them. */
+async function whyRefused(): Promise<string> {
   await pause(1_000);
-  return String(readFileSync(files.log, 'utf8').match(/"rule":"\w+"/)?.[0]);
+  const logs = fleet.pods.map(({ files }) => readFileSync(files.log, 'utf8')).join('');
+  return [...new Set(logs.match(/(?<="rule":")\w+/g))].join();
 }
 
 test('10,000 calls leave 10,000 right rows, although pods and the database are killed', async () => {
@@ -340,8 +342,8 @@ test('10,000 calls leave 10,000 right rows, although pods and the database are k
     const caller = fleet.ring(carrier, { from: `"=cmd|\\\0" <sip:${number}@callers.test>` });
     const status = await caller.established;
     // These callers take all the CPU time that the pod gets. The row of a call that is refused for another cause fails the test below.
-    if (status === 503 && (await whyRefused(carrier)).includes('overload')) return call(talk, number);
-    if (status !== 200) throw new Error(`a call got ${status}\n${await whyRefused(carrier)}`);
+    if (status === 503 && (await whyRefused()) === 'overload') return call(talk, number);
+    if (status !== 200) throw new Error(`a call got ${status}\n${await whyRefused()}`);
     const upMs = Date.now();
     await talk();
     const leastMs = Date.now() - upMs;
