@@ -82,8 +82,7 @@ export class Forwarder {
     const message = this.#write(to, request, flow);
     const at = { stream: mesh.streamTo(pod), frame: mesh.framesTo(pod) + 1 };
     if (!this.#send(pod, request, message)) return false;
-    this.#runtime.metrics.forwardedMessages.inc();
-    if (to.passedOn) this.#parts.sharing.count(flow, to.passedOn);
+    this.#count(to, flow);
     if (message.isResumed === true) claims.passOn(serverKey(request) ?? '', pod);
     else this.#boots.set(request, mesh.bootOf(pod));
     // If the owner dies, only the pod that the request reached first handles it again.
@@ -91,6 +90,11 @@ export class Forwarder {
     else if (beginsCall(request)) claims.noteForwarded(serverKey(request) ?? '', pod);
     else this.#forwardedTwice.add(request, pod);
     return true;
+  }
+
+  #count({ passedOn }: RequestLocation & { kind: 'pod' }, flow: Flow): void {
+    this.#runtime.metrics.forwardedMessages.inc();
+    if (passedOn) this.#parts.sharing.count(flow, passedOn);
   }
 
   /**
