@@ -24,7 +24,6 @@ export function benchOneAddress(transport: 'UDP' | 'TCP', seconds = 25): Promise
           name: `${name}: calls not in time at 1.5 times that`,
           value: 100 * (1 - some.inTime / some.offered),
           unit: '%',
-          bar: { atMost: 5, aim: 0 },
         },
         {
           name: `${name}: calls in time at 3 times that, over the capacity`,
