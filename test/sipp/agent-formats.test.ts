@@ -293,6 +293,33 @@ async function renegotiate(carrier: Side, { how, carrier: own }): Promise<void> 
     TIMEOUT_MS,
   );
 
+  test.each([PCMU, G722])(
+    'gives an agent a key by INFO that follows at once on a change from %s',
+    async (former) => {
+      const of = (codec: string, events?: string) => ({ codecs: [codec], events });
+      const drawn = ['101', undefined].flatMap((agentEvents) =>
+        ['101', undefined].flatMap((events) =>
+          [0, -1].map((infoAt) => ({
+            caller: 'carrier',
+            agent: of(PCMA, agentEvents),
+            carrier: of(PCMA, events),
+            changes: [{ how: 'UPDATE', carrier: of(former, events) }],
+            infoAt,
+          })),
+        ),
+      );
+      const changeAndPress = async (agent: Side, carrier: Side): Promise<void> => {
+        await agent.hears(4 * PACKETS);
+        await renegotiate(carrier, { how: 'UPDATE', carrier: { ...carrier.abilities, codecs: [PCMA] } });
+        agent.audio.listen();
+        await pressByInfo(carrier, agent);
+      };
+      const plays = drawn.map((each, lane) => play(lane, each, changeAndPress));
+      expect((await Promise.all(plays)).flat()).toEqual([]);
+    },
+    TIMEOUT_MS,
+  );
+
   const withLateInfo = (seed: number) => draw(seed).map((each) => ({ ...each, infoAt: -1 }));
 
   test(

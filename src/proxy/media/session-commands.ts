@@ -7,7 +7,7 @@ import { hasNewEndpoint } from '../../dialog/sdp/continued-session.ts';
 import { otherLeg, type DialogRecord, type LegIndex } from '../../dialog/record/record.ts';
 import { publicPartOf } from '../../dialog/addresses/token.ts';
 import type { TimingWheel } from '../../runtime/timing-wheel.ts';
-import { mediaFamilyOf, type KeyPress } from '../../sip/index.ts';
+import { audioStreamOf, mediaFamilyOf, type KeyPress } from '../../sip/index.ts';
 import type { LimitReports } from '../base/limit-reports.ts';
 import type { KnownTargets } from '../transport/known-targets.ts';
 import type { Listeners } from '../transport/listeners.ts';
@@ -30,6 +30,11 @@ import type { MediaRelays } from './relays.ts';
 const MAX_SUSPECTS = 256;
 /** An endpoint that sends audio sends a packet within this time, in ms. */
 const LISTEN_MS = 100;
+/**
+ * rtpengine puts a key into the codec that most of the sender's last 32 packets have, and loses the key if that codec is out of use.
+ * After a change of codecs, 17 packets of up to 40 ms have arrived within this time, in ms.
+ */
+const NEW_CODEC_MS = 700;
 /** The flags by which rtpengine reads or changes the payload of packets. */
 const REWRITING = /transcode|inject-DTMF|record-call/;
 
@@ -70,6 +75,8 @@ export class SessionCommands {
   readonly #parts: SessionCommandsParts;
   /** Session descriptions that may have crashed a relay, and would do the same to the next one. */
   readonly #suspects = new BoundedMap<string, true>({ count: MAX_SUSPECTS });
+  /** The keys that wait in each call whose codecs have just changed. */
+  readonly #heldKeys = new WeakMap<DialogRecord, (() => void)[]>();
 
   constructor(parts: SessionCommandsParts) {
     this.#parts = parts;
@@ -104,6 +111,7 @@ export class SessionCommands {
       };
       (hasAgent(record) ? forAgents(translate, record, sdps.at(-1)) : translate)(next, (outcome) => {
         if (typeof outcome === 'string') {
+          if (changesCodecs(record, next)) this.#holdKeys(record);
           sdps.push(outcome);
           giveNext();
         } else {
@@ -128,7 +136,13 @@ export class SessionCommands {
   }
 
   /** Has the relay of a call play a key; `use` gets false if it cannot. */
-  play(record: DialogRecord, { from, key, mayWait }: KeyToPlay, use: (isPlayed: boolean) => void): void {
+  play(record: DialogRecord, toPlay: KeyToPlay, use: (isPlayed: boolean) => void): void {
+    const held = this.#heldKeys.get(record);
+    if (held) {
+      held.push(this.play.bind(this, record, toPlay, use));
+      return;
+    }
+    const { from, key, mayWait } = toPlay;
     const relay = record.media && relayOf(record.media);
     const sounds = relay && this.#engineOf(record, relay).sounds;
     if (!relay || !sounds) {
@@ -141,8 +155,17 @@ export class SessionCommands {
       return;
     }
     this.#listen(sounds, session, { side, forMs: LISTEN_MS }, (isSending) => {
-      if (isSending) sounds.play(session, side, key, use);
+      if (isSending) this.play(record, { ...toPlay, mayWait: true }, use);
       else use(false);
+    });
+  }
+
+  #holdKeys(record: DialogRecord): void {
+    const held = this.#heldKeys.get(record)?.splice(0) ?? [];
+    this.#heldKeys.set(record, held);
+    this.#parts.wheel.set(NEW_CODEC_MS, () => {
+      if (this.#heldKeys.get(record) === held) this.#heldKeys.delete(record);
+      for (const play of held) play();
     });
   }
 
@@ -321,4 +344,10 @@ function sideAt({ mediaName }: DialogRecord, leg: LegIndex): LegIndex {
  */
 function suspectKey(call: string, sdp: string): string {
   return `${call} ${fnv1a(sdp.replace(/\no=.*/, ''))}`;
+}
+
+function changesCodecs({ legs }: DialogRecord, { from, sdp }: Description): boolean {
+  const former = legs[from].sdpOriginal;
+  if (former === '' || former === sdp) return false;
+  return !isDeepStrictEqual(audioStreamOf(former).codecs, audioStreamOf(sdp).codecs);
 }

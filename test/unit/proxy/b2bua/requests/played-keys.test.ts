@@ -1,6 +1,7 @@
 import { expect, test } from '@jest/globals';
 import { H } from '../../../../../src/sip/index.ts';
 import { ONE, ReplacingPod, sdpAt, takingCalls } from '../../failover/server-replacement/replacing-pod.ts';
+import { CALLER } from '../../test-pod.ts';
 
 const RELAY = 'application/dtmf-relay';
 
@@ -60,3 +61,21 @@ test.each([
     expect([pod.relay.played.length, infos.length, ...pod.finalStatuses.slice(1)]).toEqual(expected);
   },
 );
+
+test.each([
+  ['its codec', (sdp) => sdp.replace('AVP 0', 'AVP 8'), []],
+  ['only its port', (sdp) => sdp.replace('4000', '4002'), ['caller 1 250', 'caller 2 250']],
+])('keys wait for the relay only if their sender has changed its codec: %s', (_, change, atOnce) => {
+  const pod = new ReplacingPod({ dtmf: 'RFC4733' }, true);
+  pod.behaviours.set(ONE, takingCalls({ status: 200, sdp: sdpAt(ONE, 'a=rtpmap:101 telephone-event/8000') }));
+  let callerPackets = 0;
+  pod.relay.measure = () => ({ callerPackets: ++callerPackets, calleePackets: 0, mos: 0 });
+  const dialog = pod.talk();
+  pod.callerSends('UPDATE', dialog, { sdp: change(sdpAt(CALLER.address)) });
+  pod.run(50);
+  for (const key of [1, 2]) pod.callerSends('INFO', dialog, { type: RELAY, sdp: `Signal=${key}` });
+  pod.run(400);
+  expect(pod.relay.played).toEqual(atOnce);
+  pod.run(600);
+  expect(pod.relay.played).toEqual(['caller 1 250', 'caller 2 250']);
+});
