@@ -46,12 +46,40 @@ describe('a busy pod', () => {
         [0, 0, 0],
         [passed[0], 0, 0],
       ]);
+      const metrics = await surge.run.proxy('A').pod.runtime.metrics.text();
+      expect(metrics).toContain(`\nrehome_calls_passed_on_total ${passed[0]}\n`);
       expect(sharingNotes('A', passed[0])).toEqual([
         { kind: 'CallsPassedOn', subject: 'A', isNote: true, what: expect.stringContaining(`${passed[0]}`) },
       ]);
     },
     120_000,
   );
+
+  test('that is slower than the others, as after its start, has them take what it cannot', async () => {
+    const surge = await started();
+    surge.run.proxy('A').loop.messageMs *= 2;
+    const step = await surge.offer(TOO_MANY / 2, 6, ['A']);
+    await surge.run.run(2_000);
+    expect(passedBy(surge)[0]).toBeGreaterThan(step.offered / 4);
+    expect(step.inTime).toBe(step.offered);
+  }, 120_000);
+
+  test('lets no pod take a call that a route rejects', async () => {
+    const routes = [
+      { from: 'public', match: { requestUri: '900*' }, reject: { status: 403 } },
+      { from: 'public', to: 'pbx', via: 'trunk' },
+    ];
+    const surge = await started({ routes });
+    await surge.offer(TOO_MANY, 4, ['A']);
+    const blocked = [];
+    for (let count = 0; count < 20; count++) {
+      blocked.push(surge.run.call('A', { number: '9001' }));
+      await surge.offer(TOO_MANY, 0.1, ['A']);
+    }
+    await surge.run.run(2_000);
+    expect(passedBy(surge)[0]).toBeGreaterThan(100);
+    expect(blocked.filter(({ callee, caller }) => callee ?? caller)).toEqual([]);
+  }, 120_000);
 
   test.each(['A', 'B'])(
     'loses no call that is up or rings when %s is killed',
@@ -101,6 +129,30 @@ describe('no call is passed on', () => {
     surge.number = '112';
     expect(await takersOf(surge)).toEqual(['A']);
   }, 120_000);
+
+  test('a second time, by a pod that such calls have made busy', async () => {
+    const surge = await started();
+    surge.run.proxy('B').loop.messageMs *= 3;
+    await surge.offer(TOO_MANY, 6, ['A']);
+    expect(surge.run.proxy('A').pod.serviceStates.spareOf('B')).toBeLessThan(0.3);
+    expect(passedBy(surge).map((calls) => calls > 0)).toEqual([true, false, false]);
+  }, 120_000);
+
+  test.each([
+    ['callsPerSecond', ['A']],
+    ['clusterCallsPerSecond', ['A', 'B', 'C']],
+  ])(
+    'if another pod would count the rate of its fallback target by itself: %s',
+    async (rate, takers) => {
+      const targets = [
+        { name: 'pbx', addresses: [PBX] },
+        { name: 'spare', addresses: ['10.0.9.8:5060'], [rate]: 5 },
+      ];
+      const routes = [{ from: 'public', to: 'pbx', overflow: ['spare'], via: 'trunk' }];
+      expect(await takersOf(await started({ routes, targets }))).toEqual(takers);
+    },
+    120_000,
+  );
 
   test('to a cordoned pod', async () => {
     const surge = await started();

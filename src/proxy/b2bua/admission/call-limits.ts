@@ -2,6 +2,7 @@ import type { ProxyConfig, TargetConfig } from '../../../schema/config/proxy-con
 import { limitKeyOf, type Accounts } from '../../base/accounts/accounts.ts';
 import { SourceTable } from '../../base/source-table.ts';
 import { type MeterReason, CallMeter } from '../../routing/routes/call-meter.ts';
+import type { Route } from '../../routing/routes/routes.ts';
 import type { Flow } from '../../transport/flow.ts';
 import type { CallSources } from './call-sources.ts';
 import type { LimitedCalls } from './limited-calls.ts';
@@ -61,11 +62,13 @@ export class CallLimits {
     return leaving(meters, isForwarded ? this.#parts.limitedCalls.countForwarded(flow.address) : undefined);
   }
 
-  /** Whether the limits of its source and its route have room for a call at this pod. */
-  hasRoom(flow: Flow, demand: Demand): boolean {
+  /** Whether the limits of a call hold if another pod takes it. This pod would not learn that the call has used a further target's rate. */
+  mayPassOn(flow: Flow, route: Route): boolean {
+    for (let further = route.next; further; further = further.next)
+      if (ofTarget('INVITE', further.meters).some(({ hasOwnRate }) => hasOwnRate)) return false;
     const nowMs = this.#parts.monotonicMs();
-    return this.#metersOf('INVITE', flow, demand, nowMs).every((meter) =>
-      this.#hasRoom(meter, 'INVITE', nowMs, { demand, flow }),
+    return this.#metersOf('INVITE', flow, route, nowMs).every((meter) =>
+      this.#hasRoom(meter, 'INVITE', nowMs, { demand: route, flow }),
     );
   }
 

@@ -80,13 +80,13 @@ export class CallSharing {
     }).wake();
   }
 
-  /** The pod to pass a new call on to; undefined if the call stays. An emergency call stays, and so does one that exceeds a limit here. */
+  /** The pod to pass a new call on to; undefined if the call stays. An emergency call stays, and so does one that might exceed a limit. */
   podFor(callId: string, flow: Flow, route: Route): string | undefined {
     const share = this.#shares.get(route.group) ?? 0;
     if (share <= 0 || this.#hasStalled()) return undefined;
     const { callLimits, newCallNeeds, placement, serviceStates } = this.#parts;
     const lot = (fnv1a(callId) % LOTS) / LOTS / share;
-    if (lot >= 1 || route.isEmergency || !callLimits.hasRoom(flow, route)) return undefined;
+    if (lot >= 1 || route.isEmergency || !callLimits.mayPassOn(flow, route)) return undefined;
     const weightOf = (pod: string): number => Math.min(PLENTY_OF_TIME, serviceStates.spareOf(pod));
     const pods = placement.peersIn(route.group).filter((pod) => newCallNeeds.areMetAt(pod, route, flow));
     let left = lot * sumOf(pods, weightOf);

@@ -39,12 +39,17 @@ export class CallMeter {
   }
 
   get hasLimit(): boolean {
-    return this.#maxCalls < Infinity || this.#rate !== undefined || this.hasClusterRate;
+    return this.#maxCalls < Infinity || this.hasOwnRate || this.hasClusterRate;
   }
 
   /** The calls that have entered and not left. */
   get calls(): number {
     return this.#calls;
+  }
+
+  /** Whether it has a rate that each pod counts by itself. */
+  get hasOwnRate(): boolean {
+    return this.#rate !== undefined;
   }
 
   /** Whether the other pods have to learn of each call. */
