@@ -1,3 +1,4 @@
+import { memoised } from '../../common/memoised.ts';
 import { isPlainObject, jsonIn } from '../../common/plain-object.ts';
 import { parseAcceptedSpec, type SipClusterSpec } from '../../schema/resources/sip-cluster.ts';
 import { isEqual } from '../equal.ts';
@@ -29,7 +30,7 @@ export function lastGoodSpec(
 ): WrittenSpec | undefined {
   const { rollout, specInForce: { json = '' } = {} } = status ?? {};
   const isOther = (spec: SipClusterSpec): boolean => restartHash(spec) !== restartHash(wanted);
-  const recorded = withFields(json, rollout?.lastGoodFields);
+  const recorded = recordedSpec(wanted, json, rollout?.lastGoodFields);
   if (recorded && !isOther(recorded.spec)) return undefined;
   if (accepted === undefined || rollout?.halted === true || !isOther(accepted.spec)) return recorded;
   return supersedes(accepted.spec, recorded, pods) ? { spec: accepted.spec, json } : recorded;
@@ -57,8 +58,25 @@ export function differingFields(lastGood: WrittenSpec, inForce: WrittenSpec): st
   return text.length > MAX_LENGTH ? undefined : text;
 }
 
-function withFields(json: string, differing: string | undefined): WrittenSpec | undefined {
+/** What was last read from the status while a spec was wanted, since each plan of a rollout needs it. */
+const lastRead = memoised<
+  SipClusterSpec,
+  { json?: string; differing?: string; read?: WrittenSpec | undefined }
+>(() => ({}));
+
+function recordedSpec(
+  wanted: SipClusterSpec,
+  json: string,
+  differing: string | undefined,
+): WrittenSpec | undefined {
   if (differing === undefined) return undefined;
+  const last = lastRead(wanted);
+  if (last.json !== json || last.differing !== differing)
+    Object.assign(last, { json, differing, read: withFields(json, differing) });
+  return last.read;
+}
+
+function withFields(json: string, differing: string): WrittenSpec | undefined {
   const entries = Object.entries({ ...fieldsIn(json), ...fieldsIn(differing) });
   const written = Object.fromEntries(entries.filter(([, value]) => value !== null));
   const spec = parseAcceptedSpec(written);

@@ -59,9 +59,10 @@ export class SiteDrain {
   /** Reads the orders and the config. */
   readRequest(): void {
     const { config, orders, sites } = this.#parts;
-    const order = parseSiteCordon(orders.valueOf('cordonSite', sites.own) ?? '');
+    const text = orders.valueOf('cordonSite', sites.own);
+    const order = text === undefined ? undefined : parseSiteCordon(text);
     const to = config.sites?.drainTo ?? sites.own;
-    if (order.ok) this.#request = order.value;
+    if (order?.ok) this.#request = order.value;
     else this.#request = to === sites.own ? undefined : { reason: 'sites.drainTo is set', to };
   }
 
