@@ -1,0 +1,3 @@
+import { declareGroup } from './declare-group.ts';
+
+declareGroup('sites');
