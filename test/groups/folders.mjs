@@ -32,7 +32,9 @@ export function patternsOf(group) {
 export function filesOf(group) {
   const folders = (env.REHOME_FOLDERS ?? '').split(' ');
   const groups = Object.keys(GROUPS);
-  const taken = new Set(fs.globSync(groups.slice(0, groups.indexOf(group)).flatMap(patternsOf), { cwd: ROOT }));
+  const taken = new Set(
+    fs.globSync(groups.slice(0, groups.indexOf(group)).flatMap(patternsOf), { cwd: ROOT }),
+  );
   return fs
     .globSync(patternsOf(group), { cwd: ROOT })
     .filter((file) => !taken.has(file) && folders.some((folder) => file.includes(folder)))
