@@ -113,6 +113,18 @@ describe('no call is passed on', () => {
     expect(passedBy(surge)).toEqual([0, 0, 0]);
   }, 120_000);
 
+  test('by a pod that was busy with other work until the call came', async () => {
+    const surge = await started();
+    for (let count = 0; count < 30; count++) {
+      surge.run.proxy('A').loop.stop(95);
+      await surge.run.run(100);
+    }
+    expect(surge.run.proxy('B').pod.serviceStates.spareOf('A')).toBeLessThan(0.3);
+    await surge.offer(50, 0.1, ['A']);
+    await surge.run.run(1_000);
+    expect(passedBy(surge)).toEqual([0, 0, 0]);
+  }, 120_000);
+
   test('if it has waited through a stall', async () => {
     const surge = await started();
     await surge.offer(TOO_MANY, 4, ['A']);

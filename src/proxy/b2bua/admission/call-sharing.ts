@@ -59,6 +59,8 @@ export class CallSharing {
   /** The share of each shard group that is not at rest. */
   readonly #shares = new Map<string, number>();
   #spare = 1;
+  /** Whether a new call has come since the last measurement. Without one, a greater share would relieve the pod of nothing. */
+  #hasNewCalls = false;
   #last = { atMs: 0, idleMs: 0 };
 
   constructor(parts: CallSharingParts) {
@@ -76,12 +78,14 @@ export class CallSharing {
     new RepeatedTask(this.#parts.runtime.wheel, LOOK_MS, () => {
       if (this.#hasStalled()) this.#shares.clear();
       this.#adjust(this.#measure());
+      this.#hasNewCalls = false;
       return true;
     }).wake();
   }
 
   /** The pod to pass a new call on to; undefined if the call stays. An emergency call stays, and so does one that might exceed a limit. */
   podFor(callId: string, flow: Flow, route: Route): string | undefined {
+    this.#hasNewCalls = true;
     const share = this.#shares.get(route.group) ?? 0;
     if (share <= 0 || this.#hasStalled()) return undefined;
     const { callLimits, newCallNeeds, placement, serviceStates } = this.#parts;
@@ -128,7 +132,7 @@ export class CallSharing {
     const { overloadRefusals, placement, serviceStates } = this.#parts;
     const most = Math.max(0, ...placement.peersIn(group).map((pod) => serviceStates.spareOf(pod)));
     const wanted = overloadRefusals.ageMs <= LOOK_MS ? 1 : KEPT_SPARE - spare;
-    const missing = Math.min(wanted, most - MARGIN - this.#spare);
+    const missing = Math.min(wanted, most - MARGIN - this.#spare, this.#hasNewCalls ? 1 : 0);
     const share = (this.#shares.get(group) ?? AT_REST) + GAIN * missing;
     this.#shares.set(group, Math.min(1, Math.max(AT_REST, share)));
   }
