@@ -32,9 +32,9 @@ const MAX_SUSPECTS = 256;
 const LISTEN_MS = 100;
 /**
  * rtpengine puts a key into the codec that most of the sender's last 32 packets have, and loses the key if that codec is out of use.
- * After a change of codecs, 17 packets of up to 40 ms have arrived within this time, in ms.
+ * After a change of codecs, the sender has its answer and has sent 17 packets of up to 40 ms within this time, in ms.
  */
-const NEW_CODEC_MS = 700;
+const NEW_CODEC_MS = 1_500;
 /** The flags by which rtpengine reads or changes the payload of packets. */
 const REWRITING = /transcode|inject-DTMF|record-call/;
 

@@ -76,6 +76,6 @@ test.each([
   for (const key of [1, 2]) pod.callerSends('INFO', dialog, { type: RELAY, sdp: `Signal=${key}` });
   pod.run(400);
   expect(pod.relay.played).toEqual(atOnce);
-  pod.run(600);
+  pod.run(1_400);
   expect(pod.relay.played).toEqual(['caller 1 250', 'caller 2 250']);
 });
