@@ -19,6 +19,8 @@ import { EVENTS, formatsIn, StrictAudio, typeIn, type Formats } from './strict-a
 const TIMEOUT_MS = 180_000;
 const WITHIN_MS = 8_000;
 const PACKETS = 8;
+/** rtpengine never notices the return from a codec that was used for fewer packets, and then loses keys, as the manual says. */
+const TRACKED_PACKETS = 32;
 /** So many calls run at once, each between its own two hosts. */
 const LANES = 8;
 const ROUNDS = Number(process.env['REHOME_ROUNDS'] ?? (IS_NIGHTLY ? 20 : 3));
@@ -229,12 +231,14 @@ async function renegotiate(carrier: Side, { how, carrier: own }): Promise<void> 
       caller.party.send('ACK', {}, success.cseq);
       for (const each of [undefined, ...drawn.changes]) {
         if (each) await renegotiate(carrier, each);
+        const usedEnough = carrier.audio.said.size + TRACKED_PACKETS;
         const sparesKeys = IS_OLD && (step <= drawn.infoAt || meanwhile !== undefined);
         await judge(agent, carrier, {
           hasInfo: step === drawn.infoAt,
           isUntouched: step++ === 0,
           sparesKeys,
         });
+        await until(() => carrier.audio.said.size >= usedEnough, WITHIN_MS, 'the audio of the carrier');
       }
       await meanwhile?.(agent, carrier);
       if (meanwhile) await judge(agent, carrier, { hasInfo: true, isUntouched: false, sparesKeys: IS_OLD });
@@ -293,6 +297,20 @@ async function renegotiate(carrier: Side, { how, carrier: own }): Promise<void> 
     TIMEOUT_MS,
   );
 
+  test(
+    'makes tones from the keys of an agent that answers with its own payload type',
+    async () => {
+      const drawn = [[PCMU], [PCMA], [G722, PCMA]].map((codecs) => ({
+        caller: 'carrier',
+        agent: { codecs, events: '100', keepsOwnType: true },
+        carrier: { codecs: [PCMA] },
+        changes: [{ how: 'hold', carrier: { codecs: [PCMA] } }],
+      }));
+      expect(await playAll(drawn)).toEqual([]);
+    },
+    TIMEOUT_MS,
+  );
+
   test.each([PCMU, G722])(
     'gives an agent a key by INFO that follows at once on a change from %s',
     async (former) => {
@@ -309,7 +327,6 @@ async function renegotiate(carrier: Side, { how, carrier: own }): Promise<void> 
         ),
       );
       const changeAndPress = async (agent: Side, carrier: Side): Promise<void> => {
-        await agent.hears(4 * PACKETS);
         await renegotiate(carrier, { how: 'UPDATE', carrier: { ...carrier.abilities, codecs: [PCMA] } });
         agent.audio.listen();
         await pressByInfo(carrier, agent);

@@ -81,6 +81,16 @@ export function narrowsAgent(record: DialogRecord, from: LegIndex): boolean {
   return audioStreamOf(sessionOf(record, agent)).codecs.length > 1;
 }
 
+/**
+ * Whether the agent of a leg was told to send a payload type that neither its own answer nor the other endpoint's offer
+ * has. The relay forgets such a type at the first answer, and converts it only after a further exchange.
+ */
+export function sendsOtherTypes({ legs }: DialogRecord, leg: LegIndex): boolean {
+  const { firstOnly, sdpOriginal, sdpSent } = legs[leg];
+  if (!firstOnly) return false;
+  return withSendingTypes(sdpOriginal, sdpSent, legs[otherLeg(leg)].sdpOriginal) !== sdpOriginal;
+}
+
 /** An endpoint's description with only the codecs and the SRTP suite that it has been given too. */
 function sessionOf(record: DialogRecord, leg: LegIndex): string {
   const { sdpOriginal, sdpSent } = record.legs[leg];

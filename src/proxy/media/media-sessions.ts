@@ -4,7 +4,7 @@
 
 import { sortedBy } from '../../common/order.ts';
 import { assumedOffer, isAssumed } from '../../dialog/first-only/assumed-offer.ts';
-import { narrowerLeg, narrowsAgent } from '../../dialog/first-only/relayed-descriptions.ts';
+import { narrowerLeg, narrowsAgent, sendsOtherTypes } from '../../dialog/first-only/relayed-descriptions.ts';
 import { makesOffer } from '../../dialog/messages/in-dialog-check.ts';
 import type { LegStart } from '../../dialog/record/call-start.ts';
 import { descriptionFor, fittedTo } from '../../dialog/sdp/continued-session.ts';
@@ -259,7 +259,7 @@ export class MediaSessions {
       }
       const passed = sdp === undefined ? untranslated(leg, original) : nextDescription(sdp, leg.sdpReceived);
       use(withDescription(message, passed));
-      if (role === 'answer' && !open && narrowsAgent(record, from)) this.restore(call);
+      if (role === 'answer' && (open ? sendsOtherTypes : narrowsAgent)(record, from)) this.restore(call);
     });
   }
 
