@@ -2,7 +2,7 @@ import { beforeAll, describe, expect, it } from '@jest/globals';
 import { CallWorld } from './call-world.ts';
 import { EXPIRED } from './endpoints/session-timer.ts';
 import { SipText } from './endpoints/sip-text.ts';
-import { judge, type CdrSummary, type WireEntry } from './judge.ts';
+import { historiesOf, judge, type CdrSummary, type WireEntry } from './judge.ts';
 import { PBX } from './sip-network.ts';
 
 /** A call with a digit, which nothing has disturbed. */
@@ -53,6 +53,20 @@ function isAnswerAtCaller({ endpoint, message }: WireEntry): boolean {
 function isDigitAtPbx({ endpoint, message }: WireEntry): boolean {
   return endpoint === PBX && message.method === 'INFO';
 }
+
+it('takes a NOTIFY without an id for the result of the first REFER only', () => {
+  const digit = wire.find((entry) => entry.isSent && entry.message.method === 'INFO');
+  const answer = wire.find(
+    (entry) => !entry.isSent && entry.message.method === 'INFO' && !isDigitAtPbx(entry),
+  );
+  const refers = [900, 901].map((cseq) =>
+    edited(edited(digit, /^INFO/, 'REFER'), /\d+ INFO/, `${cseq} REFER`),
+  );
+  const start = 'NOTIFY sip:caller SIP/2.0\r\nEvent: refer\r\nSubscription-State: terminated';
+  const notify = edited(edited(answer, /^.*/, start), /\d+ INFO/, '1 NOTIFY');
+  const [history] = historiesOf([...wire, ...refers, notify], [cdr]);
+  expect(refers.map((refer) => history.resultsOf(refer).length)).toEqual([1, 0]);
+});
 
 describe('an endpoint that is no end of the call', () => {
   const stranger = '192.0.2.9:5060';

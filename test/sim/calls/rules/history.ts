@@ -169,13 +169,18 @@ export class History {
     return this.attempts.filter((each) => each.message.get(TRANSFER) === name);
   }
 
-  /** The statuses in the last NOTIFYs about a REFER. */
+  /** The statuses in the last NOTIFYs about a REFER. Those about the first one in a dialog need no `id` (RFC 3515 §2.4.6). */
   resultsOf(refer: WireEntry): number[] {
+    const first = this.sent.find((each) => isRequest(each, 'REFER') && isSameDialog(each, refer));
+    const events = [
+      `refer;id=${refer.message.cseq}`,
+      ...(first?.message.cseq === refer.message.cseq ? ['refer'] : []),
+    ];
     return this.received
       .filter(
         (each) =>
           isSameDialog(each, refer) &&
-          each.message.get('Event') === `refer;id=${refer.message.cseq}` &&
+          events.includes(each.message.get('Event')) &&
           each.message.get('Subscription-State').startsWith('terminated'),
       )
       .map(({ message }) => Number(message.body.split(' ')[1]));
