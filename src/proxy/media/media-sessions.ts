@@ -259,7 +259,8 @@ export class MediaSessions {
       }
       const passed = sdp === undefined ? untranslated(leg, original) : nextDescription(sdp, leg.sdpReceived);
       use(withDescription(message, passed));
-      if (role === 'answer' && (open ? sendsOtherTypes : narrowsAgent)(record, from)) this.restore(call);
+      if (role !== 'answer') return;
+      if (open ? sendsOtherTypes(record, from) : narrowsAgent(record, from)) this.restore(call);
     });
   }
 
