@@ -276,15 +276,20 @@ export class CallTakeover {
     const { formerOwner } = how;
     if (this.#unfinished.has(call)) return;
     if (formerOwner !== undefined && isBusy(record) && mesh.isAlive(formerOwner)) {
-      const untilMs = this.#runtime.monotonicMs() + FORMER_OWNER_MS;
-      if (this.#parts.writer.enter(call, { name: 'awaited', pod: formerOwner, untilMs }))
-        this.#awaited.add(call);
-      this.#expiry.wake();
+      this.#await(call, formerOwner);
       return;
     }
     this.#stopAwaiting(call);
     this.#parts.moved.arrived(call);
     this.#rehome(call, how.isStale);
+  }
+
+  /** Leaves a call to the pod that finishes an exchange in it. Further reports of that pod do not prolong the wait. */
+  #await(call: Call, pod: string): void {
+    const { phase } = call;
+    const untilMs = phase.name === 'awaited' ? phase.untilMs : this.#runtime.monotonicMs() + FORMER_OWNER_MS;
+    if (this.#parts.writer.enter(call, { name: 'awaited', pod, untilMs })) this.#awaited.add(call);
+    this.#expiry.wake();
   }
 
   #noteUnattended(record: EditableRecord, owned: OwnedShard, isStale: boolean): void {

@@ -102,13 +102,20 @@ describe('a call that its former owner gives to this pod', () => {
     expect([theCall().phase.name, isRehoming()]).toEqual(['up', true]);
   });
 
-  test('is left to the former owner for 32 s at most', () => {
-    takeOver([copy(BUSY)]);
-    pod.clock.advance(31_900);
-    expect(theCall().phase.name).toBe('awaited');
-    pod.clock.advance(EXPIRED_MS);
-    expect([theCall().phase.name, isRehoming()]).toEqual(['up', true]);
-  });
+  test.each([0, 1, 10])(
+    'is left to the former owner for 32 s at most, with %d further reports',
+    (reports) => {
+      takeOver([copy(BUSY)]);
+      for (let report = 1; report <= reports; report++) {
+        pod.clock.advance(3_000);
+        owners.adopt('b', copy({ ...BUSY, version: 40 * report }));
+      }
+      pod.clock.advance(31_900 - 3_000 * reports);
+      expect(theCall().phase.name).toBe('awaited');
+      pod.clock.advance(EXPIRED_MS);
+      expect([theCall().phase.name, isRehoming()]).toEqual(['up', true]);
+    },
+  );
 
   test('keeps its record if this pod acts for it already', () => {
     takeOver([copy()]);
