@@ -109,7 +109,8 @@ describe('a rate deck of 25 MB on a volume, in pods of 512 MiB', () => {
           international: true,
           decks: [{ target: 'phones', file: 'carrier.csv' }],
         };
-        await cluster.upgrade({ routes: [{ from: 'public', numbers, via: 'internal' }] });
+        const match = { source: ['0.0.0.0/0', '::/0'] };
+        await cluster.upgrade({ routes: [{ from: 'public', match, numbers, via: 'internal' }] });
         await scene.untilAway(old);
         await untilInForce(ROWS);
         await cluster.settled(REPLICAS);
