@@ -1,3 +1,4 @@
+import { join } from 'node:path';
 import type { DialogShard } from '../../src/schema/resources/dialog-shard.ts';
 import type { SipCluster } from '../../src/schema/resources/sip-cluster.ts';
 import type { Pod } from '../../src/kube/objects.ts';
@@ -34,6 +35,8 @@ export interface ClusterOptions {
   mediaRelays?: Record<string, unknown>;
   /** Values of its chart for the autoscaler. */
   autoscaling?: Record<string, unknown>;
+  /** The release of it and of the operator: the folder with the charts, and the image. */
+  release?: { root: string; image: string };
 }
 
 /** A SipCluster from the charts in a namespace of its own, with phones beside it. */
@@ -58,7 +61,8 @@ export class E2eCluster {
   static async start(suite: string, options: ClusterOptions = {}): Promise<E2eCluster> {
     const { mediaRelays = {}, podSecurity = 'restricted', replicas = 3, shards = 6, spec = {} } = options;
     const namespace = `rehome-e2e-${suite}`;
-    await installOperator();
+    const { root, image } = options.release ?? { root: '.', image: readSettings().image };
+    await installOperator(image, root);
     await removeNamespace(namespace);
     await kubectl('create', 'namespace', namespace);
     await kubectl('label', 'namespace', namespace, `pod-security.kubernetes.io/enforce=${podSecurity}`);
@@ -68,7 +72,7 @@ export class E2eCluster {
     const phones = await PhonesPod.start(namespace, nodes[0] ?? '');
     const sources = ['0.0.0.0/0', '::/0'];
     const values = {
-      image: imageParts(readSettings().image),
+      image: imageParts(image),
       mediaRelays,
       autoscaling: options.autoscaling ?? {},
       spec: {
@@ -85,20 +89,24 @@ export class E2eCluster {
       },
     };
     const cluster = new E2eCluster(namespace, { phones, nodes, values });
-    await cluster.upgrade({});
+    await cluster.#install(root);
     await cluster.settled(replicas);
     return cluster;
   }
 
-  /** Installs or upgrades the release with these fields of the spec, and another image if one is given. */
+  /** Upgrades the release with these fields of the spec, and another image if one is given. */
   async upgrade(spec: Record<string, unknown>, image?: string): Promise<void> {
     Object.assign(this.#values['spec'] as object, spec);
     if (image !== undefined) this.#values['image'] = imageParts(image);
+    await this.#install('.');
+  }
+
+  async #install(root: string): Promise<void> {
     const values = Object.entries(this.#values).flatMap(([key, value]) => [
       '--set-json',
       `${key}=${JSON.stringify(value)}`,
     ]);
-    await helm('upgrade', '--install', CLUSTER, CHART, '-n', this.namespace, ...values);
+    await helm('upgrade', '--install', CLUSTER, join(root, CHART), '-n', this.namespace, ...values);
   }
 
   /** Waits until so many pods are ready and own shards, and nothing moves. */
