@@ -8,6 +8,7 @@ import type { ConfigDocument, PodPlace } from '../../workbench/static/static-con
 import type { StaticPod } from '../../workbench/static/static-pod.ts';
 import { until } from '../../workbench/until.ts';
 import { testNetwork } from './network.ts';
+import { metricOf } from './pod-metrics.ts';
 import { QUICK_TIMERS } from './quick-timers.ts';
 import { LeakCheck } from './leak-check.ts';
 import { ackFaults, knownLeg, reinviteFaults, type KnownLeg } from './rehome-checklist.ts';
@@ -55,6 +56,7 @@ export class Fleet {
   readonly callers: Phone;
   readonly callees: Phone;
   readonly leaks: LeakCheck;
+  readonly #passedOnByPid = new Map<number | undefined, number>();
   #placed = 0;
 
   private constructor(cluster: StaticCluster, phones: { callers: Phone; callees: Phone }, leaks: LeakCheck) {
@@ -104,8 +106,25 @@ export class Fleet {
   async hold(count: number, pod: StaticPod, options: PlaceOptions = {}): Promise<HeldCall[]> {
     const callers = Array.from({ length: count }, () => this.ring(pod, options));
     const held = await Promise.all(callers.map((caller) => this.answered(caller, pod)));
+    const passedOn = await this.#passedOn(held, pod);
+    // Tests rely on where their calls are, so a call that a busy pod has passed on is replaced.
+    for (const call of passedOn) {
+      await hangUp(call, 'caller');
+      held.splice(held.indexOf(call), 1, ...(await this.hold(1, pod, options)));
+    }
     await untilReplicated(this.pods);
     return held;
+  }
+
+  /** The calls that are at another pod because this one was short of CPU time, and not because it is cordoned, for example. */
+  async #passedOn(calls: readonly HeldCall[], pod: StaticPod): Promise<HeldCall[]> {
+    const away = calls.filter((call) => (this.podShown(call, 'callee') ?? pod) !== pod);
+    if (away.length === 0) return [];
+    // A pod of the last release has no such metric.
+    const total = await metricOf(pod, 'rehome_calls_passed_on_total').catch(() => 0);
+    const before = this.#passedOnByPid.get(pod.pid) ?? 0;
+    this.#passedOnByPid.set(pod.pid, total);
+    return total > before ? away : [];
   }
 
   /** Places a call through a pod without waiting for an answer. */
