@@ -5,7 +5,8 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
 const ROOT = fileURLToPath(new URL('../..', import.meta.url));
-const LIMIT_MS = 300_000;
+/** Below the limit of a test, so that a script that hangs fails with its output. */
+const LIMIT_MS = 280_000;
 const ISOLATED = ['unshare', '--map-root-user', '--net', '--pid', '--fork', '--kill-child', 'bash', '-c'];
 const LOOPBACK = 'ip link set lo up';
 
