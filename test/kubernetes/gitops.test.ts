@@ -108,7 +108,7 @@ describe('with the operator and a cluster in one repository,', () => {
   /** Stands for whatever a release adds to its pods: those that the former operator creates with the new image lack their peers' ports. */
   function leaveOutPeerPorts({ metadata, spec: { containers } }) {
     const [proxy] = containers;
-    if (proxy.image !== image || metadata.annotations['sip.rehome.dev/operator-version']) return;
+    if (proxy.image !== image || metadata.annotations['sip.rehome.dev/operator-version'] === VERSION) return;
     early.push(metadata.name);
     proxy.ports = proxy.ports.filter(({ name }) => name !== undefined);
   }
