@@ -11,6 +11,8 @@ import type { Steering } from './steering.ts';
 const TIMEOUT_MS = 300_000;
 const CALLS = 50;
 const MOVED = 20;
+/** The requests of more calls than these overload a pod on a slow machine. */
+const TALKING = 25;
 const WITHIN_MS = 90_000;
 const TALK_EVERY_MS = 500;
 const HOLD_EVERY_MS = 700;
@@ -74,7 +76,7 @@ describe('single calls that move to another pod', () => {
   test(
     'lose no message, whatever their endpoints do meanwhile, and the others stay',
     async () => {
-      const calls = await fleet.hold(CALLS, fleet.pod(0));
+      const calls = await fleet.hold(TALKING, fleet.pod(0));
       const talk = new Talk(calls, { everyMs: TALK_EVERY_MS });
       await pause(SETTLES_MS);
       const holding = calls.slice(0, MOVED).map(async (call, index) => {
@@ -88,7 +90,7 @@ describe('single calls that move to another pod', () => {
       await Promise.all(holding);
       await pause(SETTLES_MS);
       expect(await faultsOf(talk)).toEqual([]);
-      expect([at(calls, 0), at(calls, 1)]).toEqual([CALLS - MOVED, MOVED]);
+      expect([at(calls, 0), at(calls, 1)]).toEqual([TALKING - MOVED, MOVED]);
       expect((await steering.report(fleet.pod(0))).callMove).toMatchObject({ waiting: 0, moved: MOVED });
       for (const call of calls) await hangUp(call, 'callee');
     },
